@@ -13,7 +13,7 @@
   vars:
     balance_pools: "{{ dict(_asked.answering | zip(_asked.answering | map('extract', hostvars, ['ansible_facts', 'cairn_node', 'pools']))) }}"
     balance_pairs: "{{ balance_pools.values() | select | map('dict2items') | flatten | selectattr('value.pairs', 'defined') | map(attribute='value.pairs') }}"
-    balance_copies: "{{ move_copies | default(true) | bool and balance_pairs | length > 0 }}"
+    balance_copies: "{{ move_copies | default(true) | string | default(true, true) | bool and balance_pairs | length > 0 }}"
     balance_named: >-
       {{ balance_pairs | map('list') | flatten | intersect(groups['vms'] | default([])) | map('extract', hostvars)
          | selectattr('vm_pair', 'defined') | selectattr('vm_pair') | map(attribute='inventory_hostname') }}

@@ -184,6 +184,7 @@ first:
   - what: moves and choices of copies
     run: [test-mirrored]
     paths: ["plugins/*/{migrate/copies,verbs/copies,vm_copies,vm_copy_choice}.py", "playbooks/vm/{pair,choose_copy}.yml"]
+  - {what: base images without Ceph, run: [test-mirrored], paths: [plugins/module_utils/base_images]}
   - what: etcd
     run: [test-mirrored]
     paths: [roles/etcd, "plugins/*/{etcd.py,etcd_*,store/etcd*,agent/etcd_mark.py}"]

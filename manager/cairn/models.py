@@ -258,7 +258,6 @@ class OtherPool(BaseModel):
 class Storage(BaseModel):
     """Ceph. In a cluster without it: etcd, and the room of all other pools together."""
 
-    store: Literal["Ceph", "etcd"] = "Ceph"  # what has the cluster's records
     answers: bool = True
     external: bool = False  # others run it; size and usage are those of their whole cluster
     health: str = ""
@@ -277,6 +276,7 @@ class State(BaseModel):
     busy: bool = False
     nodes: list[Node] = []
     vms: list[Vm] = []
+    store: Literal["Ceph", "etcd"] = "Ceph"  # what has the cluster's records
     storage: Storage = Storage()
     other_pools: list[OtherPool] = []
     problems: list[Problem] = []

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The one way to talk to etcd: its JSON gateway, with TLS both ways (https://etcd.io/docs/v3.5/learning/api/).
+"""The one way to talk to etcd: its JSON gateway, with TLS both ways ("etcd API" in its manual).
 
 Fencing depends on this file, and the guard restarts when it changes. So it imports nothing of ours.
 

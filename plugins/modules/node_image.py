@@ -74,8 +74,8 @@ images:
     - {name: base.debian.9f86d081, state: present, changed: true}
 """
 
+from ansible_collections.cairn.hci.plugins.module_utils.base_images.images import NodeImages
 from ansible_collections.cairn.hci.plugins.module_utils.image.format import FORMATS
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.images import NodeImages
 from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 

@@ -61,9 +61,9 @@ said:
   elements: str
 """
 
+from ansible_collections.cairn.hci.plugins.module_utils.base_images.images import NodeImages
 from ansible_collections.cairn.hci.plugins.module_utils.calls import act
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.domain import Domains
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.images import NodeImages
 from ansible_collections.cairn.hci.plugins.module_utils.module import Entry, run
 from ansible_collections.cairn.hci.plugins.module_utils.operations.steps import perform
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.vm import Vms

@@ -11,8 +11,8 @@ from __future__ import annotations
 import time
 
 from ansible_collections.cairn.hci.plugins.module_utils import library
+from ansible_collections.cairn.hci.plugins.module_utils.base_images import images as node_images
 from ansible_collections.cairn.hci.plugins.module_utils.disk import attachment, block_device, lsblk
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt import images as node_images
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import report as libvirt_report
 from ansible_collections.cairn.hci.plugins.module_utils.look import pools, stored
 from ansible_collections.cairn.hci.plugins.module_utils.look.ceph import NO_CLUSTER, contents, daemons
@@ -77,7 +77,8 @@ def cluster_facts(params: Object, monitors: list[str], *, thorough: bool) -> Obj
     """Return what the node's cluster has, and the VMs of the second one."""
     found = store_facts(objects=thorough) if params["images"] else NO_CLUSTER
     found = found | own_images() | {"pools": pools.report() if params["images"] else None}
-    return {**found, "mirror": mirror_report.report(params["mirror"], monitors)}
+    store = {"has_ceph": has_ceph(), "etcd": etcd_report.report()}
+    return {**found, **store, "mirror": mirror_report.report(params["mirror"], monitors)}
 
 
 def network_facts() -> Object:
@@ -118,9 +119,7 @@ def facts(params: Object) -> Object:
         **network,
         "disks": lsblk.read(),
         "pci_devices": pci_devices,
-        "has_ceph": has_ceph(),
         "ceph": ceph,
-        "etcd": etcd_report.report(),
         **describe_osd_devices(params, pci_devices),
         **cluster_facts(params, ceph["monitors"], thorough=thorough),
         **libvirt_report.libvirt(processor["domain_type"]),

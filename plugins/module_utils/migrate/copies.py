@@ -88,7 +88,7 @@ class VmCopies(Resource):
 
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:
         """Change the pair, and wait for the second copy; also for that of an interrupted run."""
-        before, pair = current or {}, wanted["pair"]
+        before, pair = current or {}, list(wanted["pair"])
         for node in set(pair) - {*before["pair"], *self.allowed.get(wanted["name"], pair)}:
             raise ResourceError(
                 f"{wanted['name']} can't run on {node}, by vm_nodes or its networks; name another node."

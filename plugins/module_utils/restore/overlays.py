@@ -18,10 +18,10 @@ from functools import partial
 from pathlib import Path
 from xml.etree import ElementTree as ET
 
+from ansible_collections.cairn.hci.plugins.module_utils.base_images.images import SPARE_BYTES
 from ansible_collections.cairn.hci.plugins.module_utils.command import output
 from ansible_collections.cairn.hci.plugins.module_utils.image.source import qemu_img
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import child, drop_children
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.images import SPARE_BYTES
 from ansible_collections.cairn.hci.plugins.module_utils.restore.copied import ServedDisk
 from ansible_collections.cairn.hci.plugins.module_utils.restore.disk_file import mounted
 from ansible_collections.cairn.hci.plugins.module_utils.restore.isolated import Copy

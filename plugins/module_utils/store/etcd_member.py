@@ -5,7 +5,7 @@
 
 A node joins as a learner, and gets its vote only when it has all data, so a join that fails costs no majority. A member
 that has lost its data joins like a new one, because it has forgotten how it voted.
-https://etcd.io/docs/v3.5/op-guide/runtime-configuration/
+See "Runtime reconfiguration" in the manual of etcd.
 
 Private to the collection.
 """

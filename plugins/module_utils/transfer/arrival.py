@@ -17,6 +17,7 @@ from contextlib import suppress
 from pathlib import Path
 from urllib.parse import urlsplit
 
+from ansible_collections.cairn.hci.plugins.module_utils.base_images import images
 from ansible_collections.cairn.hci.plugins.module_utils.command import (
     run,
     start_unit,
@@ -25,7 +26,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import (
     wait,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.image import packed, serve
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt import images
 from ansible_collections.cairn.hci.plugins.module_utils.pools.copying import fill, measure
 from ansible_collections.cairn.hci.plugins.module_utils.pools.filling import Filled
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import path_of

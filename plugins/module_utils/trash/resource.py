@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from datetime import UTC, datetime
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.images import sizes_here
+from ansible_collections.cairn.hci.plugins.module_utils.base_images.images import sizes_here
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsFirst
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, UNFINISHED, path_of
@@ -19,7 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Elsewh
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage, StorageResource, is_served
 from ansible_collections.cairn.hci.plugins.module_utils.pools.trash import Trashed
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import cluster_settings
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import home_pool
 from ansible_collections.cairn.hci.plugins.module_utils.trash.contents import is_image_file, vm_of
 from ansible_collections.cairn.hci.plugins.module_utils.trash.plan import ABSENT, RESTORED, TRASHED, Found, plan
 from ansible_collections.cairn.hci.plugins.module_utils.trash.users import Users, find_users, image_files
@@ -138,8 +138,7 @@ def unused(params: Object) -> Object:
             for name, number in sorted(names.items()):
                 if f"{pool}/{name}" not in taken and not name.endswith((HELD, UNFINISHED)) and IN_TRASH not in name:
                     images.append({"pool": pool, "name": name, "id": number, "size": storage[pool].bin.size(number)})
-        home = cluster_settings(storage.connection.homes())[0]
-        for name, size in sizes_here().items():
-            if f"{home}/{name}" not in users.of:
-                images.append({"pool": home, "name": name, "id": name, "size": size})
+    for name, size in sizes_here().items():
+        if f"{home_pool()}/{name}" not in users.of:
+            images.append({"pool": home_pool(), "name": name, "id": name, "size": size})
     return {"trash": trash, "detached": images, "silent": users.silent}

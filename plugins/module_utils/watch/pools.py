@@ -8,7 +8,7 @@ from __future__ import annotations
 import threading
 import time
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.images import sizes_here
+from ansible_collections.cairn.hci.plugins.module_utils.base_images.images import sizes_here
 from ansible_collections.cairn.hci.plugins.module_utils.look.pools import ask_all, contents, rooms
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import RECORD
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool

@@ -65,6 +65,8 @@ def decide(inventory: Inventory, new_fsid: str) -> EtcdCluster:
         "seed": max(serials, key=lambda name: (serials[name], name == speaker)),
         "new_members": new,
         "old_members": [name for name in having if name not in wanted],
+        # An election takes up to twice as long, so it is over when Corosync has lost the leader's node.
+        "election_ms": min(max(inventory.cluster("ha_token_ms"), 500), 5000),
     }
 
 

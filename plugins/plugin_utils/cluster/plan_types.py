@@ -92,6 +92,7 @@ class EtcdCluster(TypedDict):
     seed: str  # a node with the newest certificate authority of etcd; the speaker, if that is one
     new_members: list[str]  # the nodes that become members
     old_members: list[str]  # the nodes that stop being members
+    election_ms: int  # how long a member waits for its leader
 
 
 class AdoptionPlan(TypedDict):

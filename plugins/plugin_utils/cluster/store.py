@@ -42,7 +42,7 @@ def in_ceph(facts: Object) -> bool:
 
 def has_vote(facts: Mapping[str, Any]) -> bool:
     """Whether a node has the data of a monitor, or of a member of etcd."""
-    return (facts["etcd"]["member"] if in_etcd(facts) else facts["ceph"]["mon_store"]) is not None
+    return bool(facts["etcd"]["member"] if in_etcd(facts) else facts["ceph"]["mon_store"])
 
 
 def store_of(facts: Object) -> StoreFacts:
@@ -52,9 +52,8 @@ def store_of(facts: Object) -> StoreFacts:
         return StoreFacts(etcd["fsid"], True, etcd["member"], etcd["running"], etcd["members"], etcd["quorum"])
     ceph = facts["ceph"]
     voters = ceph["external"]["speakers"] if ceph.get("external") else ceph.get("mon_names", [])
-    return StoreFacts(
-        ceph["fsid"], ceph["ours"], ceph["mon_store"], ceph["mon_running"], list(voters), ceph.get("mon_quorum", [])
-    )
+    ours, running = bool(ceph.get("ours")), bool(ceph.get("mon_running"))
+    return StoreFacts(ceph.get("fsid"), ours, ceph.get("mon_store"), running, list(voters), ceph.get("mon_quorum", []))
 
 
 def declares_ceph(nodes: Sequence[Callable[[str], Any]]) -> bool:

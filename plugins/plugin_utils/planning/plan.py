@@ -145,6 +145,11 @@ def _storage(inventory: Inventory, store: CephCluster | EtcdCluster, devices: di
     }
 
 
+def _new_voters(store: CephCluster | EtcdCluster) -> list[str]:
+    """The nodes that get a monitor, or become members of etcd."""
+    return store["new_monitors"] if "new_monitors" in store else store["new_members"]
+
+
 def build(
     inventory: Inventory,
     store: CephCluster | EtcdCluster,
@@ -169,9 +174,7 @@ def build(
         "expected_checks": expected_checks(inventory),
         "addresses": {name: {key: one[key] for key in ("address", "storage_ip")} for name, one in everyone.items()},
         "monitors": [{"name": name, "address": nodes[name]["storage_ip"]} for name in mons],
-        "speaker": choose_speaker(
-            inventory, mons, store["new_monitors"] if "new_monitors" in store else store["new_members"]
-        ),
+        "speaker": choose_speaker(inventory, mons, _new_voters(store)),
         "monitor_addresses": [one["storage_ip"] for name, one in everyone.items() if one.get("monitor", name in mons)],
         "certificates": _certificates(nodes) + manager.certificates(inventory),
         "vm_pool": first_pool(inventory),

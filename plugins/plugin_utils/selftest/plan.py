@@ -193,22 +193,23 @@ def chosen_parts(request: Request) -> list[str]:
     return [part for part in PARTS if part in (*(request.only or PARTS), *needed)]
 
 
+def _speaker(inventory: Inventory, speakers: Sequence[str], pool: str) -> Machine:
+    """Return the node that leads the run. Outside Ceph, only a node that has the guest's disk can copy it."""
+    nodes = [inventory.nodes[name] for name in speakers]
+    return next((node for node in nodes if pool in node.pools), nodes[0])
+
+
 def make_plan(request: Request, inventory: Inventory, speakers: Sequence[str], run: str) -> Object:
     """Return the `plan` of a run, and the `results` that are known before it begins."""
     servers = [node for node in inventory.nodes.values() if node.facts and not node.get("ha_witness")]
-    cannot, chosen = impossible(inventory, servers, request), chosen_parts(request)
-    if pool := main_pool(inventory, request.cut_power):
-        cannot |= beyond_pool(inventory, pool, request.cut_power)
+    chosen, pool = chosen_parts(request), main_pool(inventory, request.cut_power)
+    cannot = impossible(inventory, servers, request) | (beyond_pool(inventory, pool, request.cut_power) if pool else {})
     if not any(node.pools for node in servers):
         cannot["pools"] = ("no_pools", "All pools are in Ceph.")
         # Most clusters have none, and miss nothing.
         chosen = [part for part in chosen if part != "pools" or part in request.only]
     parts = [part for part in chosen if part not in cannot]
-    # Outside Ceph, only a node that has the guest's disk can copy it.
-    others = [name for name in speakers if name != request.cut_power]
-    speaker = inventory.nodes[
-        next((name for name in others if pool and pool in inventory.nodes[name].pools), others[0])
-    ]
+    speaker = _speaker(inventory, [name for name in speakers if name != request.cut_power], pool)
     networks, of_networks = guest_networks(inventory, servers)
     results = [*silent_nodes(inventory)] if chosen else []
     results += [one for part in chosen if part in cannot for one in skip_part(part, *cannot[part])]

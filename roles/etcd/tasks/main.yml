@@ -1,4 +1,8 @@
 ---
+- name: Leave out a cluster with Ceph
+  ansible.builtin.meta: end_role
+  when: cairn_plan.etcd is none
+
 - name: Install the unit's settings
   ansible.builtin.import_tasks: units.yml
 

@@ -7,5 +7,4 @@ etcd_members: >-
 etcd_peers: "{{ (cairn_plan.monitor_addresses + cairn_plan.etcd.old_members | map('extract', cairn_plan.addresses, 'storage_ip') | list) | unique }}"
 etcd_founds: "{{ not cairn_plan.etcd.exists and inventory_hostname == cairn_plan.speaker }}"
 etcd_former: "{{ hostvars[cairn_plan.etcd.seed].ansible_facts.cairn_node.etcd.members | reject('in', etcd_members) }}"
-# An election takes up to twice as long, so it is over when Corosync has lost the leader's node.
-etcd_election_ms: "{{ [[lookup('cairn.hci.checked', 'ha_token_ms'), 500] | max, 5000] | min }}"
+etcd_election_ms: "{{ cairn_plan.etcd.election_ms }}"

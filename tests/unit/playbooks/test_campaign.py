@@ -50,11 +50,14 @@ def test_all_nodes_are_marked_at_once_unless_some_are_left(
 
 @pytest.mark.parametrize(("heals_in", "says", "fails"), [(5, False, False), (600, True, False), (9999, True, True)])
 def test_a_long_wait_for_ceph_is_explained(play: Play, heals_in: int, says: bool, fails: bool) -> None:
-    tasks = [{"ansible.builtin.import_tasks": str(ROOT / "playbooks/rolling/healthy.yml")}]
+    tasks = [
+        {"cairn.hci.node_info": None},
+        {"ansible.builtin.import_tasks": str(ROOT / "playbooks/rolling/healthy.yml")},
+    ]
     playbook = [{"hosts": "nodes", "gather_facts": False, "tasks": tasks}]
     checks = ["OSD_FLAGS: noout", "POOL_NO_REDUNDANCY: 1 pool", "OSD_NEARFULL: 1 nearfull osd(s)"]
     world = {"heals_in": heals_in, "checks": checks}
     done = play(playbook, {"nodes": {"hosts": {"node1": {"speaker": "node1"}}}}, world)
     assert ("for Ceph, which reports OSD_NEARFULL: 1 nearfull osd(s). " in done.words) == says
     assert (done.status != 0) == fails, done.text
-    assert [call[2]["wait"] for call in done.calls] == [30, 3570]
+    assert [call[2]["wait"] for call in done.calls[1:]] == [30, 3570]

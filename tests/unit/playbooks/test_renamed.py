@@ -41,7 +41,7 @@ def test_a_role_takes_either_name(play: Play, name: str) -> None:
 
 def test_a_change_of_the_network_leaves_vms_whatever_the_old_name_says(play: Play) -> None:
     [change] = yaml.safe_load((ROOT / "playbooks/steps/network.yml").read_text())
-    tasks = [{"ansible.builtin.import_tasks": str(ROOT / "playbooks/rolling/leave.yml")}]
+    tasks = [{"cairn.hci.node_info": None}, {"ansible.builtin.import_tasks": str(ROOT / "playbooks/rolling/leave.yml")}]
     playbook = [change | {"hosts": "nodes", "tasks": tasks}]
     done = play(playbook, HOSTS, {"heals_in": 0, "checks": []}, "-e", "speaker=node1 leave_domains=false")
     assert [call[2]["leave_domains"] for call in done.calls if call[0] == "cluster_node"] == [True], done.text

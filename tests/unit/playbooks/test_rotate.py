@@ -18,12 +18,17 @@ from .conftest import Play
 Run = Callable[..., str]
 PLAYS = yaml.safe_load((ROOT / "playbooks/rotate_secrets.yml").read_text())
 HA = {"members": [{"name": "remote1", "remote": True}, {"name": "node2", "remote": False}]}
+CEPH = {"ceph": {"exists": True}}
 SECRET = {"path": "/etc/libvirt/secrets/487af6ef-ff1c-5c0c-aebc-af4bdfa5e901.base64", "mtime": 1000.5}
 
 
 def found(run_plays: Run, directory: Path, ha: dict[str, Any] | None, files: list[dict[str, Any]], wanted: str) -> Any:
     """The value of one of the playbook's variables, for such a cluster and such files on a node."""
-    plan = {"ha": ha, "ha_vms": [{"name": name} for name in ("web1", "web2", "db1")], "monitors": [{"name": "node1"}]}
+    plan = {
+        "ha": ha,
+        "ha_vms": [{"name": name} for name in ("web1", "web2", "db1")],
+        "monitors": [{"name": "node1"}],
+    } | CEPH
     play = {
         "hosts": "localhost",
         "gather_facts": False,
@@ -64,7 +69,7 @@ def test_a_migration_keeps_its_constraint_until_it_is_done(play: Play, tmp_path:
     vms = {"node1": "web1", "node2": "db1"}
     pids = {node: {"path": f"/run/libvirt/qemu/{vm}.pid", "mtime": 1} for node, vm in vms.items()}
     hosts = {node: {"rotate_started": {"files": [SECRET, pid]}} for node, pid in pids.items()}
-    plan = {"ha": HA, "ha_vms": [{"name": vm} for vm in vms.values()], "monitors": [{"name": "node1"}]}
+    plan = {"ha": HA, "ha_vms": [{"name": vm} for vm in vms.values()], "monitors": [{"name": "node1"}]} | CEPH
     done = play([renew | {"tasks": move}], {"nodes": {"hosts": hosts, "vars": {"cairn_plan": plan}}}, {"busy": busy})
     asked = [one for call in done.calls if call[0] == "migration" for one in call[2]["migrations"]]
     whole = [{"name": vm} | state for vm in vms.values() for state in ({}, {"state": "absent"})]
@@ -77,7 +82,7 @@ def test_a_second_run_clears_the_constraints_of_vms_that_have_arrived(play: Play
     for name in ("rotate", "steps"):
         (tmp_path / name).symlink_to(ROOT / "playbooks" / name)
     find = next(one for one in PLAYS if one["name"] == "Find the VMs that use an old key")
-    plan = {"ha": HA, "ha_vms": [{"name": "web1"}], "monitors": [{"name": "node1"}]}
+    plan = {"ha": HA, "ha_vms": [{"name": "web1"}], "monitors": [{"name": "node1"}]} | CEPH
     nodes = {"hosts": {"node1": None, "node2": None}, "vars": {"cairn_plan": plan}}
     look = {"hosts": "nodes", "gather_facts": False, "tasks": [{"cairn.hci.node_info": None}]}
     done = play([look, find], {"nodes": nodes}, {"vms": {"web1": {}}})

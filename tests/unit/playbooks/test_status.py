@@ -19,6 +19,7 @@ PLAN: dict[str, Any] = {
     "speaker": "node1",
     "vm_pool": "vms",
     "expected_checks": [],
+    "ceph": {"exists": True},
     "ha": None,
     "ovn": None,
     "vms": {},

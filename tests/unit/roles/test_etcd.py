@@ -48,7 +48,12 @@ def test_members_leave_only_after_the_others_have_joined(tmp_path, wanted, havin
         "speaker": wanted[0],
         "addresses": ADDRESSES,
         "monitor_addresses": [ADDRESSES[name]["storage_ip"] for name in wanted],
-        "etcd": {"exists": bool(having), "seed": "a", "old_members": [one for one in having if one not in wanted]},
+        "etcd": {
+            "election_ms": 1000,
+            "exists": bool(having),
+            "seed": "a",
+            "old_members": [one for one in having if one not in wanted],
+        },
     }
     facts = {name: {"etcd": {"member": name if name in having else None, "members": list(listed)}} for name in NODES}
     hosts = {name: LOCAL | {"facts": own} for name, own in facts.items()}

@@ -7,6 +7,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from jinja2 import Template
 
 TEMPLATES = Path(__file__).parents[3] / "roles/base/templates"
 OPTION = "Unattended-Upgrade::Package-Blacklist::"
@@ -16,6 +17,13 @@ NEEDRESTART = """
     do $ARGV[0]; die $@ if $@;
     print((grep { $ARGV[1] =~ /$_/ } keys %{$nrconf{override_rc}}) ? "waits" : "restarts");
 """
+
+
+def rendered(name: str, folder: Path, *, ceph: bool) -> Path:
+    """Write a template as it is in a cluster with Ceph, or without."""
+    template = Template((TEMPLATES / f"{name}.j2").read_text(), trim_blocks=True)
+    (folder / name).write_text(template.render(cairn_plan={"ceph": {} if ceph else None}))
+    return folder / name
 
 
 @pytest.mark.parametrize(
@@ -33,6 +41,7 @@ NEEDRESTART = """
         ("python3-rbd", True),
         ("libvirt-daemon-system", True),
         ("qemu-system-x86", True),
+        ("etcd-server", True),
         ("chrony", False),
         ("libc6", False),
         ("libperl5.40", False),
@@ -42,9 +51,10 @@ NEEDRESTART = """
         ("python3-apt", False),
     ],
 )
-def test_no_upgrade_at_night_disturbs_the_cluster(package: str, waits: bool) -> None:
+def test_no_upgrade_at_night_disturbs_the_cluster(package: str, waits: bool, tmp_path: Path) -> None:
     """An upgrade of Corosync, for example, restarts it, and a node that leaves the cluster migrates its guests."""
-    command = ("apt-config", "dump", "--no-empty", "--format", "%F %v%n", "--config-file", TEMPLATES / "apt.conf.j2")
+    file = rendered("apt.conf", tmp_path, ceph=not package.startswith("etcd"))
+    command = ("apt-config", "dump", "--no-empty", "--format", "%F %v%n", "--config-file", file)
     shown = subprocess.run(command, capture_output=True, text=True, check=True).stdout
     patterns = [line.split()[1] for line in shown.splitlines() if line.startswith(OPTION)]
     assert any(re.match(pattern, package) for pattern in patterns) is waits
@@ -56,6 +66,7 @@ def test_no_upgrade_at_night_disturbs_the_cluster(package: str, waits: bool) -> 
         ("cairn-guard.service", "waits"),
         ("ceph-osd@0.service", "waits"),
         ("corosync.service", "waits"),
+        ("etcd.service", "waits"),
         ("libvirtd.service", "waits"),
         ("pacemaker_remote.service", "waits"),
         ("virtlogd.service", "waits"),
@@ -63,6 +74,7 @@ def test_no_upgrade_at_night_disturbs_the_cluster(package: str, waits: bool) -> 
         ("ssh.service", "restarts"),
     ],
 )
-def test_no_new_library_restarts_the_cluster(service: str, happens: str) -> None:
-    command = ("perl", "-e", NEEDRESTART, TEMPLATES / "needrestart.conf.j2", service)
+def test_no_new_library_restarts_the_cluster(service: str, happens: str, tmp_path: Path) -> None:
+    file = rendered("needrestart.conf", tmp_path, ceph=not service.startswith("etcd"))
+    command = ("perl", "-e", NEEDRESTART, file, service)
     assert subprocess.run(command, capture_output=True, text=True, check=True).stdout == happens

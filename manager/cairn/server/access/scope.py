@@ -136,9 +136,8 @@ def state_for(user: User, state: State) -> State:
         return state
     vms = [vm for vm in state.vms if vm.name in user.vms]
     problems = [_masked(user, problem) for problem in state.problems if problem.about in user.vms]
-    storage = Storage(store=state.storage.store)
     return state.model_copy(
-        update={"vms": vms, "nodes": [], "storage": storage, "other_pools": [], "problems": problems, "routers": None}
+        update={"vms": vms, "nodes": [], "storage": Storage(), "other_pools": [], "problems": problems, "routers": None}
     )
 
 
@@ -156,7 +155,7 @@ def verbs_for(user: User, parts: Manager) -> list[Verb]:
     """Return what to offer a user. Only a Ceph of its own has OSDs to replace."""
     state = parts.cluster.state(watching=False)
     paired = any(CAPABILITIES[pool.kind].paired for pool in state.other_pools if pool.kind in CAPABILITIES)
-    has = {"": True, "ceph": state.storage.store == "Ceph", "pairs": paired}
+    has = {"": True, "ceph": state.store == "Ceph", "pairs": paired}
     verbs = [verb for verb in parts.catalogue.verbs() if has[verb.needs]]
     if user.vms is not None:
         verbs = [verb for verb in verbs if verb.about == "vm" and not verb.whole]

@@ -14,6 +14,7 @@ import tempfile
 import uuid
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
+from functools import partial
 from pathlib import Path
 from threading import RLock
 from typing import Any
@@ -30,6 +31,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, human
 LARGEST_VOLUME = 32 * MIB
 # Not /tmp: QEMU's tools write past the cache, which an older tmpfs refuses.
 SCRATCH = "/var/tmp"
+
+
+def drop_snapshot(name: str, snapshot: str, volumes: Table) -> None:
+    """Delete a snapshot of a volume from the table, without reading any data."""
+    if snapshot in (entry := volumes.entry(name)).snapshots:
+        volumes.remove(entry.data_key(snapshot))
+        del entry.snapshots[snapshot]
+        volumes.put(name, entry)
 
 
 class StoredPool(Pool):
@@ -120,10 +129,10 @@ class StoredPool(Pool):
             volumes.remove(RECORD + name, entry.data_key(), *map(entry.data_key, entry.snapshots))
 
         self.refuse_used(name)
-        with self.open(name) as volume:
-            for snapshot in volume.snapshots():
-                volume.remove_snapshot(snapshot)
-        table.change(self.name, drop)
+        with table.opened(self.name) as volumes:
+            for snapshot in volumes.entry(name).snapshots:
+                table.change(self.name, partial(drop_snapshot, name, snapshot))
+            table.change(self.name, drop)
 
     @contextmanager
     def qemu_image(self, name: str, snapshot: str | None = None) -> Iterator[QemuImage]:
@@ -261,13 +270,8 @@ class StoredVolume(Volume):
 
     def remove_snapshot(self, name: str) -> None:
         """Remove a snapshot."""
-
-        def drop(volumes: Table, entry: Entry) -> None:
-            if name in entry.snapshots:
-                volumes.remove(entry.data_key(name))
-                del entry.snapshots[name]
-
-        self._change(drop)
+        self._check_writable()
+        table.change(self.pool.name, partial(drop_snapshot, self.name, name))
 
     def roll_back(self, name: str) -> None:
         """Give it the data of a snapshot."""

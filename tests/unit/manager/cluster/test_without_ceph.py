@@ -37,7 +37,7 @@ def bare(healthy: Recording) -> Recording:
 
 def test_nothing_is_wrong_without_ceph(bare: Recording) -> None:
     storage = bare.state.storage
-    assert (storage.store, storage.answers, storage.size, storage.used) == ("etcd", True, 300, 120)
+    assert (bare.state.store, storage.answers, storage.size, storage.used) == ("etcd", True, 300, 120)
     assert (bare.sentences, [node.monitor for node in bare.state.nodes]) == ([], [True] * 3)
 
 

@@ -19,7 +19,7 @@ def twins(desk: Desk) -> Desk:
     change = desk.parts.changes.propose([whole, Edit(host="nodes", whole_group=True, settings=settings)], OPS1)
     desk.parts.changes.apply(change.id, OPS1)
     now = desk.cluster.now
-    now.storage = Storage(store="etcd", size=300 * GIB, used=160 * GIB)
+    now.store, now.storage = "etcd", Storage(size=300 * GIB, used=160 * GIB)
     now.other_pools = [
         OtherPool(name="twin", kind="mirrored", node=node, size=100 * GIB, free=free * GIB)
         for node, free in {"node1": 10, "node2": 40, "node3": 90}.items()

@@ -18,7 +18,7 @@ def bare(desk: Desk) -> Desk:
     change = desk.parts.changes.propose([Edit(host="nodes", whole_group=True, settings=settings)], OPS1)
     desk.parts.changes.apply(change.id, OPS1)
     now = desk.cluster.now
-    now.storage = Storage(store="etcd", size=200 * GIB, used=100 * GIB)
+    now.store, now.storage = "etcd", Storage(size=200 * GIB, used=100 * GIB)
     now.other_pools = [OtherPool(name=name, kind="nfs", size=100 * GIB, free=50 * GIB) for name in POOLS]
     now.nodes = [node.model_copy(update={"osds": [], "monitor": True}) for node in now.nodes]
     return desk

@@ -46,7 +46,7 @@ def test_an_inventory_with_only_other_pools_gets_etcd(bare: World) -> None:
     plan = bare.plan()
     assert plan["ceph"] is None
     new = {"fsid": plan["fsid"], "exists": False, "seed": "node1", "new_members": THREE, "old_members": []}
-    assert plan["etcd"] == new
+    assert plan["etcd"] == new | {"election_ms": 1000}
     assert (plan["vm_pool"], [one["name"] for one in plan["monitors"]]) == ("vms", THREE)
     assert [node["osds"] for node in plan["nodes"].values()] == [[], [], []]
 
@@ -70,7 +70,8 @@ def test_one_node_with_osds_gives_the_cluster_ceph(cluster: World) -> None:
 
 def test_a_running_cluster_keeps_its_id_and_members(bare: World) -> None:
     RUNNING(bare)
-    assert bare.plan()["etcd"] == {"fsid": FSID, "exists": True, "seed": "node1", "new_members": [], "old_members": []}
+    same = {"fsid": FSID, "exists": True, "seed": "node1", "new_members": [], "old_members": []}
+    assert bare.plan()["etcd"] == same | {"election_ms": 1000}
 
 
 def test_an_interrupted_first_run_keeps_its_id(bare: World) -> None:

@@ -30,6 +30,7 @@ def assemble(known: Known, now: datetime, before: State | None) -> State:
         busy=known.pacemaker is not None and known.pacemaker.busy,
         nodes=list(since(nodes(known), before.nodes if before else [], now)),
         vms=list(since(Vms(known), before.vms if before else [], now)),
+        store="Ceph" if known.has_ceph else "etcd",
         storage=in_ceph(known) if known.has_ceph else without_ceph(known, others),
         other_pools=others,
         routers=known.routers,
@@ -48,7 +49,7 @@ def without_ceph(known: Known, pools: list[OtherPool]) -> Storage:
     answers, size = bool(known.etcd and known.etcd["quorum"]), sum(pool.size or 0 for pool in pools)
     checks = [one.short or one.text for one in etcd_problems(known.etcd)] if known.etcd and answers else []
     used = size - sum(pool.free or 0 for pool in pools)
-    return Storage(store="etcd", answers=answers, checks=checks, size=size, used=used)
+    return Storage(answers=answers, checks=checks, size=size, used=used)
 
 
 def since(things: Iterable[Thing], before: list[Thing], now: datetime) -> Iterable[Thing]:

@@ -92,7 +92,7 @@ def test_an_endless_variable_is_a_gap():
 
 def test_the_archive_is_private_names_its_gaps_and_stays_in_its_folder(tmp_path):
     report = Report(Mask([SECRET]))
-    share = Share({"../../x y": f"a {SECRET}"}, [f"'tool': bad {SECRET}"], ["ceph", "ovn"])
+    share = Share({"../../x y": f"a {SECRET}"}, [f"'tool': bad {SECRET}"], ["ceph", "etcd", "ovn"])
     for host in ("one", "two"):
         report.add_machine(host, {"share": share.packed()}, node=host == "one")
     report.add_machine("three", {"msg": "No route\nto host."}, node=True)

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any, BinaryIO
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt import images
+from ansible_collections.cairn.hci.plugins.module_utils.base_images import images
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, converge
 
 NAME, DISK = "base.tiny.12345678", (b"boot".ljust(510, b"\0") + b"\x55\xaa").ljust(1 << 20, b"\0")
