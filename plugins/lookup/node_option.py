@@ -17,7 +17,7 @@ options:
   _terms:
     description:
       - The names of the options, out of V(packages), V(release_packages), V(repositories), V(osd_devices),
-        V(osd_db_devices), V(mirror) and V(bmc).
+        V(osd_db_devices), V(pool_devices), V(mirror) and V(bmc).
     type: list
     elements: str
     required: true
@@ -82,6 +82,7 @@ class LookupModule(LookupBase):
             "repositories": lambda: list(filter(None, [reader(node)("ceph_repository")])),
             "osd_devices": lambda: node_options.osd_devices(reader(node)),
             "osd_db_devices": lambda: reader(node)("ceph_osd_db_devices"),
+            "pool_devices": lambda: node_options.pool_devices(reader(node)),
             "mirror": lambda: node_options.mirror(reader(node)),
             "bmc": lambda: node_options.bmc(node, ring(), reader),
         }

@@ -49,6 +49,13 @@ options:
     type: list
     elements: str
     default: []
+  pool_devices:
+    description:
+      - Paths and patterns of the devices of local and mirrored pools, as a list for each pool's name.
+      - C(pool_devices) then has the matching C(devices) of each pool, or an C(error).
+    type: dict
+    default: {}
+    version_added: 1.2.0
   urls:
     description: URLs that the server must be able to download. Only the first byte is requested.
     type: list
@@ -280,6 +287,7 @@ node:
     osd_devices: []
     osd_db_devices: []
     osd_error: null
+    pool_devices: {}
     images: null
     isolated_vms: null
     vm_macs: null
@@ -362,6 +370,7 @@ OPTIONS: Object = {
     "repositories": {"type": "list", "elements": "dict", "default": []},
     "osd_devices": {"type": "list", "elements": "str", "default": []},
     "osd_db_devices": {"type": "list", "elements": "str", "default": []},
+    "pool_devices": {"type": "dict", "default": {}},
     "urls": {"type": "list", "elements": "str", "default": []},
     "bmc": {"type": "dict", "options": BMC},
     "mirror": {"type": "dict", "options": MIRROR},

@@ -63,6 +63,14 @@ def describe_osd_devices(params: Object, pci_devices: list[Object]) -> Object:
         return {"osd_devices": [], "osd_db_devices": [], "osd_error": str(error)}
 
 
+def describe_pool_devices(pool: str, patterns: list[str]) -> Object:
+    """Describe the devices that are declared for a pool outside Ceph, or else say what is wrong with the patterns."""
+    try:
+        return {"devices": attachment.candidates(patterns, f"storage_pools.{pool}.devices"), "error": None}
+    except ResourceError as error:
+        return {"devices": [], "error": str(error)}
+
+
 def store_facts(*, objects: bool) -> Object:
     """Return what Ceph has of the VMs; without Ceph, what the store has."""
     return contents(objects=objects) if has_ceph() else stored.contents()
@@ -78,6 +86,7 @@ def cluster_facts(params: Object, monitors: list[str], *, thorough: bool) -> Obj
     found = store_facts(objects=thorough) if params["images"] else NO_CLUSTER
     found = found | own_images() | {"pools": pools.report() if params["images"] else None}
     store = {"has_ceph": has_ceph(), "etcd": etcd_report.report()}
+    found["pool_devices"] = {name: describe_pool_devices(name, one) for name, one in params["pool_devices"].items()}
     return {**found, **store, "mirror": mirror_report.report(params["mirror"], monitors)}
 
 

@@ -198,6 +198,7 @@ def plan(inventory: Inventory, among: dict[str, frozenset[str]], options: Option
     if not problems and inventory.has_ceph:
         growth.check(inventory, devices, problems.warn if other_work else problems.add)
     kinds.check_devices(inventory, devices, problems)
+    kinds.check_own_devices(inventory, problems)
     holders = Holders(inventory.with_others(), vm_options.nodes_of_others(inventory, problems) | among, problems)
     pairs = Pairs(inventory.with_others(), holders, partial(node_rooms, inventory.with_others(), devices), problems)
     if not problems:

@@ -69,6 +69,12 @@ def osd_devices(read: Read) -> list[str]:
     return read("ceph_osd_devices") or (["/dev/*"] if read("ceph_osd_filter") else [])
 
 
+def pool_devices(read: Read) -> dict[str, list[str]]:
+    """The disks to describe for each pool outside Ceph that has some. A witness has no pools."""
+    pools = {} if read("ha_witness") else read("storage_pools") or {}
+    return {name: pool["devices"] for name, pool in pools.items() if pool.get("devices")}
+
+
 def mirror(read: Read) -> Object | None:
     """How to ask both clusters for the VMs that they have; None without a second one."""
     if not (sites := read("mirror_sites")):

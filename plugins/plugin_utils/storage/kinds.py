@@ -14,10 +14,12 @@ from collections.abc import Callable, Iterator
 from fnmatch import fnmatchcase
 from itertools import combinations
 
+from ansible_collections.cairn.hci.plugins.module_utils.disk import eligibility
+from ansible_collections.cairn.hci.plugins.module_utils.pools.local.setup import Survey, doomed
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import names as lvm
 from ansible_collections.cairn.hci.plugins.module_utils.pools.nfs import settings as nfs
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, human, parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import storage_interface
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
@@ -248,6 +250,44 @@ def check_devices(inventory: Inventory, osds: dict[str, list[Object]], problems:
                 if any(fnmatchcase(alias, pattern) for alias in device["aliases"] for pattern in patterns):
                     text = f"Ceph takes {device['path']}, too; choose Ceph's disks more narrowly, or another one here."
                     problems.add(node.name, mistake(f"{POOLS}.{name}", f"{POOLS}.{name}: {text}"))
+
+
+def check_own_devices(inventory: Inventory, problems: Problems) -> None:
+    """Check the disks of local and mirrored pools, on the nodes that were asked for them.
+
+    Of a pool that a node has, it only warns: a dead disk must not keep anybody from moving the VMs away.
+    """
+    for node in inventory.nodes.values():
+        described = (node.facts or {}).get("pool_devices", {})
+        for name in (name for name in node.pools if name in described):
+            say = problems.warn if name in node.pool_reports else problems.add
+            for sentence in _unusable(name, node.pools[name], described[name]):
+                say(node.name, sentence)
+
+
+def _unusable(name: str, settings: Object, described: Object) -> list[str]:
+    """Say what would keep the role pools from using the declared disks."""
+    variable, groups = f"{POOLS}.{name}.devices", {one["path"]: _group(one) for one in described["devices"]}
+    others = [one for one in described["devices"] if groups[one["path"]] != lvm.group_of(name)]
+    new = [one for one in others if not eligibility.passed_over(one)]
+    if described["error"]:
+        return [mistake(variable, described["error"])]
+    if not new and len(others) == len(groups):
+        return [
+            mistake(variable, f"No disk of this node matches {', '.join(settings['devices'])}: correct {variable}.")
+        ]
+    # Only LVM, which may not be installed yet, tells whether a disk in no group is left from an interrupted run.
+    unfinished = {one["path"] for one in new if one["lvm"] and not groups[one["path"]]}
+    try:
+        doomed(Survey(new=new, unfinished=unfinished), {"name": name, "wipe": settings["wipe"] or []})
+    except ResourceError as error:
+        return [mistake(variable, one.text) for one in error.problems()]
+    return []
+
+
+def _group(device: Object) -> str | None:
+    """The volume group that a disk is in."""
+    return device["lvm"]["group"] if device["lvm"] else None
 
 
 def _check_vm(vm: Machine, inventory: Inventory) -> Iterator[str]:

@@ -1,10 +1,7 @@
 ---
-- name: Leave out a cluster with Ceph
-  ansible.builtin.meta: end_role
-  when: cairn_plan.etcd is none
-
 - name: Install the unit's settings
   ansible.builtin.import_tasks: units.yml
+  when: cairn_plan.etcd is not none
 
 - name: Install the certificates, and run the members that exist
   ansible.builtin.import_tasks: certificates.yml

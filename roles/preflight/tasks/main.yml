@@ -12,6 +12,7 @@
     repositories: "{{ lookup('cairn.hci.node_option', 'repositories') }}"
     osd_devices: "{{ lookup('cairn.hci.node_option', 'osd_devices') }}"
     osd_db_devices: "{{ lookup('cairn.hci.node_option', 'osd_db_devices') }}"
+    pool_devices: "{{ lookup('cairn.hci.node_option', 'pool_devices') }}"
     images: true
     mirror: "{{ lookup('cairn.hci.node_option', 'mirror') | default(omit, true) }}"
     updates: true

@@ -271,7 +271,7 @@ argument_specs:
         elements: str
         default: []
         description:
-          - The two nodes that have the VM's disks in a mirrored pool. It runs only on these, and a new VM starts on the first.
+          - The two nodes that have the VM's disks in a mirrored pool. It runs only on these, and a new VM starts on the first, unless it prefers the other.
           - By default, a pair is chosen once, by free memory and disk space. To change it later, run C(playbooks/vm/pair.yml).
       vm_prefer:
         type: list

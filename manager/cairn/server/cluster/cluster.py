@@ -244,7 +244,8 @@ class Cluster:
     def capacity(self, memory: int, vcpus: int) -> Capacity:
         """Return how many more VMs of a size fit, with one disk each."""
         known, room = self._watch.known, Room(self._pacemaker())
-        most, plain = capacity.Free(room, strict(known), domains(known)).most(memory, vcpus)
+        free = capacity.Free(room, strict(known), domains(known), capacity.nodes_for_pairs(known))
+        most, plain = free.most(memory, vcpus)
         seconds = self._prometheus.value(FULL)
         full = datetime.now(UTC) + timedelta(seconds=seconds) if seconds and 0 < seconds < FAR else None
         return Capacity(vms=most, without_reserve=plain, storage_full=full)

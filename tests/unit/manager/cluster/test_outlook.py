@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from cairn.server.cluster.outlook import room
 from cairn.server.cluster.outlook.affinity import domains, strict
-from cairn.server.cluster.outlook.capacity import Free
+from cairn.server.cluster.outlook.capacity import Free, nodes_for_pairs
 from cairn.server.cluster.outlook.losses import Losses, estimate, simulate
 from cairn.server.cluster.outlook.places import Places
 from cairn.server.cluster.outlook.room import Room
@@ -118,7 +118,8 @@ def test_why_a_vm_may_not_run_somewhere(healthy: Recording) -> None:
 
 
 def most(cluster: Recording, memory: int, vcpus: int = 1) -> tuple[int, int]:
-    return Free(Room(cluster.pacemaker), strict(cluster.known), domains(cluster.known)).most(memory, vcpus)
+    known = cluster.known
+    return Free(Room(cluster.pacemaker), strict(known), domains(known), nodes_for_pairs(known)).most(memory, vcpus)
 
 
 def test_how_many_more_fit(healthy: Recording) -> None:
@@ -128,6 +129,26 @@ def test_how_many_more_fit(healthy: Recording) -> None:
     assert most(healthy, 100 * GIB) == (0, 0)
     sized(healthy, 15000)
     assert most(healthy, 6 * GIB) == (0, 0)
+
+
+def mirrored(cluster: Recording, *having: str, **more: Any) -> None:
+    """Declare a cluster without Ceph, in which some nodes have a mirrored pool, and all have one on NFS."""
+    twice, nas = {"twice": {"kind": "mirrored"}}, {"nas": {"kind": "nfs"}}
+    pools = {name: (twice if name in having else {}) | nas for name in cluster.known.nodes}
+    cluster.know(nodes={name: {"storage_pools": own} | more for name, own in pools.items()})
+
+
+def test_new_vms_in_a_mirrored_pool_need_room_on_a_pair(healthy: Recording) -> None:
+    mirrored(healthy, "node1", "node2", "node3")
+    assert most(healthy, 6 * GIB) == (6, 9)
+    # Each node holds one. The third has no partner that is free, whichever node is lost.
+    assert most(healthy, 12 * GIB) == (2, 3)
+    mirrored(healthy, "node1", "node2")
+    assert most(healthy, 6 * GIB) == (3, 6)
+    mirrored(healthy, "node1")
+    assert most(healthy, 6 * GIB) == (0, 0)
+    mirrored(healthy, "node1", storage_default_pool="nas")
+    assert most(healthy, 6 * GIB) == (6, 9)
 
 
 def test_vms_that_must_be_apart_need_more_room(healthy: Recording) -> None:

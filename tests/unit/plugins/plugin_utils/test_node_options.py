@@ -54,6 +54,13 @@ def test_without_ceph_a_node_gets_etcd_and_no_package_of_ceph() -> None:
     assert ("ceph-osd" in beside, "etcd-server" in beside) == (True, False)
 
 
+def test_the_disks_of_pools_are_described_except_on_a_witness() -> None:
+    nas = {"kind": "nfs", "server": "192.0.2.5", "path": "/srv/vms"}
+    pools = {"storage_pools": {"fast": {"kind": "local", "devices": ["/dev/sdb"]}, "nas": nas}}
+    assert option("pool_devices", pools) == {"fast": ["/dev/sdb"]}
+    assert option("pool_devices", pools | {"ha_witness": True}) == option("pool_devices", {}) == {}
+
+
 def test_a_manager_brings_exporters_unless_they_are_turned_off() -> None:
     assert "prometheus-hacluster-exporter" in option("packages", {}, ("console",))
     assert "prometheus-node-exporter" not in option("packages", {"monitoring_exporters": False}, ("console",))

@@ -6,6 +6,8 @@ import json
 from typing import Any
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.disk import content
+from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.names import group_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning import preflight
 from ansible_collections.cairn.hci.plugins.plugin_utils.read import node_options
@@ -321,3 +323,41 @@ def test_no_disk_is_made_in_the_place_of_one_that_is_out_of_reach(
     assert plan["out_of_reach"] == waiting
     assert [one["name"] for one in plan["disks"] if "clone_of" in one and one["name"][:-6] in waiting] == []
     assert "db1.disk0" in images(steps.without(plan, waiting), steps.DISKS, "node1")
+
+
+def in_group(group: str | None) -> dict[str, Any]:
+    return device("own", busy=True, lvm={"group": group, "devices": 1, "volumes": []})
+
+
+@pytest.mark.parametrize("is_new", [True, False])
+@pytest.mark.parametrize(
+    ("devices", "error", "said"),
+    [
+        ([device("own")], None, None),
+        ([in_group(group_of("fast"))], None, None),
+        ([in_group(None)], None, None),
+        ([], "/dev/disk/by-id/ata-FAST is not a block device", "ata-FAST is not a block device"),
+        ([], None, "No disk of this node matches /dev/disk/by-id/ata-FAST: correct storage_pools.fast.devices."),
+        ([device("own", doubt="is removable")], None, "No disk of this node matches"),
+        ([device("own", signatures=["ext4"])], None, "is not empty (ext4); to erase it, add"),
+        ([in_group("data")], None, "is an LVM physical volume; to erase it, add"),
+        ([device("own", mounts=["/srv"])], None, "is mounted on /srv"),
+    ],
+)
+def test_the_disks_of_a_new_pool_must_be_usable_and_a_present_one_warns(
+    pooled: World, devices: list[Any], error: str | None, said: str | None, is_new: bool
+) -> None:
+    pooled.facts["node2"]["pool_devices"] = {"fast": {"devices": devices, "error": error}}
+    if is_new:
+        del pooled.facts["node2"]["pools"]["fast"]
+    errors, warned = pooled.judge()[0], [one for one in warnings(pooled) if said and said in one]
+    assert [said in one for one in errors] == ([True] if said and is_new else [])
+    assert len(warned) == (1 if said and not is_new else 0)
+
+
+def test_a_used_disk_of_a_new_pool_passes_with_consent(pooled: World) -> None:
+    used = device("own", signatures=["ext4"])
+    pooled.facts["node2"]["pool_devices"] = {"fast": {"devices": [used], "error": None}}
+    del pooled.facts["node2"]["pools"]["fast"]
+    pool("fast", FAST | {"wipe": [content.word(used["aliases"], used["content"])]})(pooled)
+    assert pooled.judge()[0] == []

@@ -541,10 +541,11 @@ def test_a_vm_is_pinned_to_its_disks_which_are_where_it_runs(site: Site, vm: Run
 
 
 def test_a_vm_starts_on_the_first_node_of_its_pair_and_keeps_that_pair(site: Site, vm: Run) -> None:
-    vm(**WEB, power="running", pair=["node3", "node2"])
+    web = WEB | {"prefer": []}  # A preference would count for more.
+    vm(**web, power="running", pair=["node3", "node2"])
     assert (site.running(), "cairn-pair-web1" in site.resources()) == ({"web1": "node3"}, True)
-    assert not vm(**WEB, power="running", pair=["node1", "node2"])["changed"], "the plan is older than the pair"
-    vm(**WEB, power="running")
+    assert not vm(**web, power="running", pair=["node1", "node2"])["changed"], "the plan is older than the pair"
+    vm(**web, power="running")
     assert (site.running(), "cairn-pair-web1" in site.resources()) == ({"web1": "node3"}, False)
 
 
