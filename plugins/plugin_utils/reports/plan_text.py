@@ -142,8 +142,7 @@ def plan_lines(plan: Plan) -> list[str]:
         if len(plan["vms"]) <= MANY or fate(vm) not in ("unchanged", "absent")
     ]
     if rows:
-        found += table(
-            ("VM", "NODE", "STATE", "VCPUS", "MEMORY", "ADDRESS", *(["PAIR"] if plan["pairs"] else [])), rows
-        )
+        titles = ("VM", "NODE", "STATE", "VCPUS", "MEMORY", "ADDRESS", *(["PAIR"] if plan["pairs"] else []))
+        found += table(titles, rows)
     hidden = len(plan["vms"]) - len(rows)
     return [*found, f"{hidden} more VMs are unchanged."] if hidden else found[:-1]
