@@ -195,8 +195,8 @@ def chosen_parts(request: Request) -> list[str]:
 
 def _speaker(inventory: Inventory, speakers: Sequence[str], pool: str) -> Machine:
     """Return the node that leads the run. Outside Ceph, only a node that has the guest's disk can copy it."""
-    nodes = [inventory.nodes[name] for name in speakers]
-    return next((node for node in nodes if pool in node.pools), nodes[0])
+    having = (name for name in speakers if pool and pool in inventory.nodes[name].pools)
+    return inventory.nodes[next(having, speakers[0])]
 
 
 def make_plan(request: Request, inventory: Inventory, speakers: Sequence[str], run: str) -> Object:
