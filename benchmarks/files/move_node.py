@@ -91,12 +91,8 @@ def convert(old: Any, new: Any, size: int) -> None:
 
 def move(finder: Any, old: str, new: str) -> None:
     """Move the disk as site.yml does. The old one is deleted, and doesn't fill the trash."""
-
-    class Move(library("transfer.mirror").LiveMove):
-        def finish(self) -> None:
-            pass
-
-    Move(finder, finder.get(NAME), f"{old}/{VOLUME}", disk_in(finder, new)).run()
+    without_finish = type("Move", (library("transfer.mirror").LiveMove,), {"finish": lambda _self: None})
+    without_finish(finder, finder.get(NAME), f"{old}/{VOLUME}", disk_in(finder, new)).run()
 
 
 def back_up(finder: Any) -> None:

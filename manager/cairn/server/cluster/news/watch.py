@@ -180,7 +180,7 @@ class Watch:
         before = self.known
         if "etcd" in news:
             self.known = replace(before, etcd=news["etcd"])
-            return news["etcd"] != before.etcd
+            return self.known.etcd != before.etcd
         ceph = (before.ceph or Ceph({})).learn(news["ceph"]) if news["ceph"] else None
         self.known = replace(before, ceph=ceph)
         return (ceph and ceph.events) != (before.ceph and before.ceph.events)
