@@ -11,8 +11,8 @@ from __future__ import annotations
 import time
 
 from ansible_collections.cairn.hci.plugins.module_utils import library
+from ansible_collections.cairn.hci.plugins.module_utils.base_images import images as node_images
 from ansible_collections.cairn.hci.plugins.module_utils.disk import attachment, block_device, lsblk
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt import images as node_images
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import report as libvirt_report
 from ansible_collections.cairn.hci.plugins.module_utils.look import pools, stored
 from ansible_collections.cairn.hci.plugins.module_utils.look.ceph import NO_CLUSTER, contents, daemons
@@ -63,6 +63,14 @@ def describe_osd_devices(params: Object, pci_devices: list[Object]) -> Object:
         return {"osd_devices": [], "osd_db_devices": [], "osd_error": str(error)}
 
 
+def describe_pool_devices(pool: str, patterns: list[str]) -> Object:
+    """Describe the devices that are declared for a pool outside Ceph, or else say what is wrong with the patterns."""
+    try:
+        return {"devices": attachment.candidates(patterns, f"storage_pools.{pool}.devices"), "error": None}
+    except ResourceError as error:
+        return {"devices": [], "error": str(error)}
+
+
 def store_facts(*, objects: bool) -> Object:
     """Return what Ceph has of the VMs; without Ceph, what the store has."""
     return contents(objects=objects) if has_ceph() else stored.contents()
@@ -77,7 +85,9 @@ def cluster_facts(params: Object, monitors: list[str], *, thorough: bool) -> Obj
     """Return what the node's cluster has, and the VMs of the second one."""
     found = store_facts(objects=thorough) if params["images"] else NO_CLUSTER
     found = found | own_images() | {"pools": pools.report() if params["images"] else None}
-    return {**found, "mirror": mirror_report.report(params["mirror"], monitors)}
+    store = {"has_ceph": has_ceph(), "etcd": etcd_report.report()}
+    found["pool_devices"] = {name: describe_pool_devices(name, one) for name, one in params["pool_devices"].items()}
+    return {**found, **store, "mirror": mirror_report.report(params["mirror"], monitors)}
 
 
 def network_facts() -> Object:
@@ -118,9 +128,7 @@ def facts(params: Object) -> Object:
         **network,
         "disks": lsblk.read(),
         "pci_devices": pci_devices,
-        "has_ceph": has_ceph(),
         "ceph": ceph,
-        "etcd": etcd_report.report(),
         **describe_osd_devices(params, pci_devices),
         **cluster_facts(params, ceph["monitors"], thorough=thorough),
         **libvirt_report.libvirt(processor["domain_type"]),

@@ -1,6 +1,7 @@
 ---
 - name: Install the unit's settings
   ansible.builtin.import_tasks: units.yml
+  when: cairn_plan.etcd is not none
 
 - name: Install the certificates, and run the members that exist
   ansible.builtin.import_tasks: certificates.yml
