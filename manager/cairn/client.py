@@ -65,6 +65,7 @@ from cairn.models import (
     Program,
     Proof,
     Proposal,
+    Quota,
     Receiver,
     RecoveryCodes,
     Role,
@@ -188,6 +189,10 @@ class Cairn:
     def networks(self) -> Networks:
         """Return the networks, and who may talk to whom."""
         return self._get(Networks, "networks")
+
+    def quotas(self) -> list[Quota]:
+        """Return the quotas, and what is left of each."""
+        return self._get(list[Quota], "quotas")
 
     def storage(self) -> Storage:
         """Return what Ceph stores, and how well it is."""

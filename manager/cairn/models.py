@@ -42,6 +42,24 @@ class Problems(BaseModel):
     problems: list[Problem]
 
 
+class Allowance(BaseModel):
+    """One limit of a quota. What exists may take more than it allows."""
+
+    limit: int
+    used: int
+    left: int
+
+
+class Quota(BaseModel):
+    """What the VMs of a group or of a tenant may take together. What it lacks is unlimited."""
+
+    name: str  # of the group or tenant
+    vms: Allowance | None = None
+    cpus: Allowance | None = None
+    memory: Allowance | None = None
+    disks: dict[str, Allowance] = {}  # by pool
+
+
 class Receiver(BaseModel):
     """Somebody who gets the alerts."""
 

@@ -70,6 +70,7 @@
   ansible.builtin.import_playbook: ../steps/preflight.yml
   vars:
     _preflight_repairing: true
+    _preflight_restoring: "{{ over | default('', true) | length == 0 }}"
 
 - name: Restore and start the VM
   hosts: nodes

@@ -37,7 +37,7 @@ class ActionModule(ActionBase):
     BYPASS_HOST_LOOP = True
     _requires_connection = False
     _VALID_ARGS = frozenset(
-        ("leaving", "moving", "installing", "upgrading", "repairing", "adopting", "others", "facts")
+        ("leaving", "moving", "installing", "upgrading", "repairing", "restoring", "adopting", "others", "facts")
     )
 
     @preflight.without_collector()
@@ -75,6 +75,7 @@ class ActionModule(ActionBase):
             installing=bool(args.get("installing")),
             upgrading=bool(args.get("upgrading")),
             repairing=boolean(args.get("repairing", False)),
+            restoring=boolean(args.get("restoring", False)),
             adopting=boolean(args.get("adopting", False)),
             limited=bool(args.get("others")),
             check_mode=bool(variables.get("ansible_check_mode")),

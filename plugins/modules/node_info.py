@@ -156,10 +156,11 @@ node:
     - C(libvirt_error) is the reason why libvirt does not respond. C(libvirt_hangs) is true if it still accepts
       connections. In both cases, C(domains) contains the domains that have files on the node. Those that are connected
       to an isolated network are C(isolated). With C(depends_on_qemu), one can't migrate between Debian 12 and 13.
+      C(next_size) has the C(vcpus) and C(memory) with which a running one starts next, unless it is transient.
     - C(cpu_models) contains the CPU models that guests can have, or null if libvirt does not respond.
     - C(osd_error) describes what is wrong with O(osd_devices) or O(osd_db_devices). C(images) is null unless O(images)
       is set. So is C(isolated_vms), the names of Pacemaker's VMs in isolated networks, whether they run or not,
-      and C(bridge_vms), their names by bridge,
+      and C(bridge_vms), their names by bridge, and C(vm_sizes), their C(vcpus) and C(memory),
       and C(vm_macs) and C(vm_hardware), the MAC addresses and the hardware version of each of Pacemaker's VMs, and
       C(image_hardware), the hardware version for which an image was made, if that is noted.
     - In C(osd_devices) and C(osd_db_devices), a device with a C(doubt) is used only if it is C(named) in full.
@@ -284,6 +285,7 @@ node:
     isolated_vms: null
     vm_macs: null
     vm_hardware: null
+    vm_sizes: null
     image_hardware: null
     seed_addresses: null
     pool_room: null

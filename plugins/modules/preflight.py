@@ -44,10 +44,17 @@ options:
     type: bool
     default: false
   repairing:
-    description: Whether this run has other work than new and larger disks. If their pool lacks room, it only warns.
+    description:
+      - Whether this run has other work than new and larger disks. If their pool lacks room, it only warns.
+      - It also only warns of VMs that would exceed a quota.
     type: bool
     default: false
     version_added: 1.1.0
+  restoring:
+    description: Whether this run makes a new VM from a backup. Quotas then hold in spite of O(repairing).
+    type: bool
+    default: false
+    version_added: 1.2.0
   installing:
     description: Whether this run will install the nodes that run from memory. Otherwise, they are refused.
     type: bool

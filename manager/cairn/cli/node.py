@@ -11,7 +11,7 @@ from cairn.cli.command import Wait, Yes, command
 from cairn.cli.config import connect
 from cairn.cli.follow import consent, follow
 from cairn.cli.names import NodeName
-from cairn.models import Hardware, Incident, Journal, Loss, Newcomer, Node, Occupant, Run, Shell, Updates
+from cairn.models import Hardware, Incident, Journal, Loss, Newcomer, Node, Occupant, Quota, Run, Shell, Updates
 
 app = typer.Typer(help="Servers of the cluster.", no_args_is_help=True)
 show_nodes.register()
@@ -24,6 +24,11 @@ def add_to(top: typer.Typer) -> None:
     def storage() -> list[Occupant]:
         """List the VMs and images that fill the storage."""
         return connect().occupants()
+
+    @command(top, "quotas")
+    def quotas() -> list[Quota]:
+        """List the quotas, and what is left of each."""
+        return connect().quotas()
 
     @command(top, "incidents")
     def incidents() -> list[Incident]:

@@ -27,6 +27,7 @@ from cairn.models import (
     NodeState,
     OtherPool,
     Problem,
+    Quota,
     Receiver,
     Run,
     RunState,
@@ -313,6 +314,18 @@ def _tokens(found: list[Token]) -> Table:
     return table("ID,Program,Address,Last used,Role,Expires, ", rows)
 
 
+def _quotas(found: list[Quota]) -> Table:
+    rows = []
+    for quota in found:
+        counts = {"VMs": quota.vms, "CPUs": quota.cpus}
+        sizes = {"Memory": quota.memory} | {f"Disks in {pool}": one for pool, one in quota.disks.items()}
+        for title, one in (counts | sizes).items():
+            if one:
+                figures = (one.used, one.limit, one.left)
+                rows.append((quota.name, title, *(figures if title in counts else map(words.size, figures))))
+    return table("Quota,Of,>Used,>Limit,>Left", rows)
+
+
 def _accounts(found: list[Account]) -> Table:
     rows = [(one.name, one.role, " ".join(one.vms or []), one.way_in) for one in found]
     return table("User,Role,Only,Logs in with", rows)
@@ -333,6 +346,7 @@ LISTS: dict[type, Callable[[Any], RenderableType]] = {
     Account: _accounts,
     Change: lambda found: history("Change", found),
     Delivery: lambda found: table("Receiver,To,Test", [(one.kind, one.to, one.text) for one in found]),
+    Quota: _quotas,
     Receiver: lambda found: table("Receiver,To,Setting", [(one.kind, one.to, one.setting) for one in found]),
     NetworkPart: network_parts,
     Image: lambda found: table(

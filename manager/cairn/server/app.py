@@ -9,7 +9,7 @@ from functools import partial
 
 from fastapi import Depends, FastAPI
 
-from cairn.models import NodeState
+from cairn.models import NodeState, Vm
 from cairn.server import access, api, monitoring, web
 from cairn.server.acme import Acme
 from cairn.server.answers import handle_errors
@@ -19,6 +19,7 @@ from cairn.server.cluster import Cluster
 from cairn.server.guests import Housekeeper
 from cairn.server.inventory import Inventory
 from cairn.server.inventory.copies import Copies
+from cairn.server.inventory.quotas import Live
 from cairn.server.manager import Manager
 from cairn.server.newcomers import Newcomers
 from cairn.server.people import Users
@@ -59,12 +60,25 @@ def resting_nodes(cluster: Cluster) -> list[str]:
     return [node.name for node in cluster.state(watching=False).nodes if node.state == NodeState.DRAINED]
 
 
+def stored_size(parts: Manager, image: str) -> int:
+    """Return the size of an image that is in its pool; 0 for any other."""
+    return parts.cluster.size(image) if image in (parts.cluster.stored() or ()) else 0
+
+
+def undeclared_vm(parts: Manager, name: str) -> Vm | None:
+    """Return a VM of the cluster, unless the inventory has removed it: then it is only waiting for its run."""
+    found = next((vm for vm in parts.cluster.state(watching=False).vms if vm.name == name and not vm.declared), None)
+    removals = (one for one in parts.inventory.history.list(name) if one.merged and name in one.left)
+    return found if found and not any(removals) else None
+
+
 def create_app(settings: Settings, manager: Manager | None = None) -> FastAPI:
     """Create the application; tests pass a manager of their own."""
     parts = manager or assemble(settings)
     parts.runs.authorize = partial(access.check_start, parts)
     parts.changes.drafts.stored, parts.changes.commits.roster = parts.cluster.stored, parts.users.roster
     parts.changes.drafts.trash = lambda: [one.path for one in parts.cluster.stored_images() if one.trashed]
+    parts.inventory.live = Live(partial(stored_size, parts), partial(undeclared_vm, parts))
     parts.runs.unfinished = parts.changes.unfinished
     parts.changes.waits = lambda name: next((vm.waits for vm in parts.cluster.state().vms if vm.name == name), [])
 

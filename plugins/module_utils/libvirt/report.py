@@ -103,7 +103,26 @@ def domain(found: Any) -> Object:
         "macs": macs(tree),
         "hardware": hardware_of(tree),
         "depends_on_qemu": depends_on_qemu(tree),
+        "next_size": next_size(found),
     }
+
+
+def next_size(found: Any) -> Object | None:
+    """The size with which a running domain starts next, if the node has its definition."""
+    if not (found.isActive() and found.isPersistent()):
+        return None
+    return cpus_and_memory(ElementTree.fromstring(found.XMLDesc(libvirt_connection.binding().VIR_DOMAIN_XML_INACTIVE)))
+
+
+def cpus_and_memory(tree: ElementTree.Element) -> Object | None:
+    """The vCPUs and the bytes of memory of a domain; None unless they are written as libvirt writes them."""
+    vcpu, memory = tree.find("vcpu"), tree.find("memory")
+    if vcpu is None or memory is None or memory.get("unit", "KiB") != "KiB":
+        return None
+    try:
+        return {"vcpus": int(vcpu.get("current") or vcpu.text or ""), "memory": int(memory.text or "") * 1024}
+    except ValueError:
+        return None
 
 
 def disk_fails(connection: Any, name: str) -> bool:

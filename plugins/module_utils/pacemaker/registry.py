@@ -16,7 +16,12 @@ from typing import Any
 from xml.etree import ElementTree
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import hardware_of
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.report import bridges, is_isolated, macs
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.report import (
+    bridges,
+    cpus_and_memory,
+    is_isolated,
+    macs,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Connection, Store
 
 OBJECT = "cairn.vms"
@@ -32,8 +37,8 @@ def read(store: Store) -> tuple[dict[str, str], dict[str, str]]:
 
 
 def interfaces(connection: Connection, pools: set[str]) -> dict[str, Any]:
-    """Return the networks, MAC addresses and hardware of all VMs. While they are off, no node knows."""
-    isolated, addresses, versions = [], {}, {}
+    """Return the networks, MAC addresses, hardware and sizes of all VMs. While they are off, no node knows."""
+    isolated, addresses, versions, sizes = [], {}, {}, {}
     connected: dict[str, list[str]] = {}
     for pool in pools:
         with connection.store(pool) as store:
@@ -42,11 +47,17 @@ def interfaces(connection: Connection, pools: set[str]) -> dict[str, Any]:
             # The module that manages a VM reports a damaged definition.
             with suppress(ElementTree.ParseError):
                 tree = ElementTree.fromstring(text)
-                addresses[name], versions[name] = macs(tree), hardware_of(tree)
+                addresses[name], versions[name], sizes[name] = macs(tree), hardware_of(tree), cpus_and_memory(tree)
                 isolated += [name] if is_isolated(tree) else []
                 for bridge in bridges(tree):
                     connected.setdefault(bridge, []).append(name)
-    return {"isolated_vms": sorted(isolated), "bridge_vms": connected, "vm_macs": addresses, "vm_hardware": versions}
+    return {
+        "isolated_vms": sorted(isolated),
+        "bridge_vms": connected,
+        "vm_macs": addresses,
+        "vm_hardware": versions,
+        "vm_sizes": sizes,
+    }
 
 
 def write_definitions(store: Store, put: dict[str, str], remove: list[str]) -> None:

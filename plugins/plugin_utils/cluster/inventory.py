@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import copy
 import re
-from collections.abc import Callable, Hashable, Iterable, Iterator
+from collections.abc import Callable, Collection, Hashable, Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any, TypeVar
@@ -97,6 +97,7 @@ CLUSTER_WIDE = (
     "preflight_all_roles",
     "preflight_allow_few_nodes",
     "preflight_max_clock_skew",
+    "preflight_quotas",
 )
 HOME = "vms"
 MOST_HOSTS = {"nodes": 256, "vms": 20_000}
@@ -175,7 +176,7 @@ class Inventory:
     some nodes. `moving` are nodes that leave and join again with another address. `dotted_disks` are images with a
     dot in the disk's name that may stay. `spare_macs` are those of `vm.macs`, once they are needed.
     `leases` is the plan for addresses from pools. `others` are the VMs that an excerpt of the inventory leaves out; see
-    `vm.footprint`.
+    `vm.footprint`. `quota_vms` has the VMs of each quota.
     """
 
     nodes: dict[str, Machine]
@@ -198,6 +199,7 @@ class Inventory:
     spare_macs: dict[tuple[str, str], str] | None = None
     leases: LeasePlan | None = None
     others: dict[str, Machine] = field(default_factory=dict)
+    quota_vms: dict[str, Collection[str]] = field(default_factory=dict)
     _results: dict[tuple[Hashable, ...], Any] = field(default_factory=dict, init=False, compare=False)
 
     def once(self, find: Callable[..., T], *arguments: Hashable) -> T:

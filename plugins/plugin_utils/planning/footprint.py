@@ -34,6 +34,8 @@ SHARE = (
     *("vm_state", "vm_memory", "vm_vcpus", "vm_hugepages", "vm_ha", "vm_node", "vm_nodes", "vm_pair"),
     *("vm_disks", "vm_image", "vm_from", "vm_backup", "vm_nics"),
 )
+# Beside them, a share has the names of the quotas that the VM counts for.
+QUOTAS = "quotas"
 LABELS = ("vm_apart", "vm_together", "vm_affinity_strict", "vm_apart_by")
 # The names of VMs with their addresses as numbers, by their `share`, and then by their `labels`.
 Others = dict[str, dict[str, dict[str, int | None]]]
@@ -66,12 +68,17 @@ def footprints(inventory: Inventory, folder: str) -> dict[str, Footprint]:
             sorted(set(_has(vm, inventory))),
             sorted(set(_wants(vm, inventory))),
             "" if name in always or vm.get("vm_pci_devices") else _kind(vm, folder),
-            json.dumps({key: vm.get(key) for key in SHARE}, default=str),
+            json.dumps({key: vm.get(key) for key in SHARE} | {QUOTAS: _quotas(name, inventory)}, default=str),
             json.dumps({key: vm.get(key) for key in LABELS}, default=str),
             int(vm.address) if vm.address else None,
         )
         for name, vm in inventory.vms.items()
     }
+
+
+def _quotas(vm: str, inventory: Inventory) -> list[str]:
+    """The quotas that a VM counts for."""
+    return [name for name, members in inventory.quota_vms.items() if vm in members]
 
 
 def _nics(vm: Machine) -> list[Object]:

@@ -44,7 +44,14 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import ch
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import dns, leases
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha import checks as ha_checks
 from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import manager_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.planning import adoption, controller, inherited, pci, values
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning import (
+    adoption,
+    controller,
+    inherited,
+    pci,
+    quotas,
+    values,
+)
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning.plan import build, cluster
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning.room import Room, node_rooms
 from ansible_collections.cairn.hci.plugins.plugin_utils.read import duplicates, inventory_sources, reader
@@ -80,6 +87,7 @@ class Options:
     installing: bool = False
     upgrading: bool = False
     repairing: bool = False
+    restoring: bool = False
     adopting: bool = False
     limited: bool = False
     check_mode: bool = False
@@ -124,6 +132,7 @@ def declared(
         moving=options.moving,
     )
     hosts.check_places(groups)
+    inventory.quota_vms = quotas.read(inventory, groups, problems)
     inventory.ssh_keys = controller.ssh_keys(inventory.vms.values())
     return inventory
 
@@ -159,6 +168,7 @@ def check(inventory: Inventory, options: Options, problems: Problems, fetch: Fet
     ha_checks.check(inventory, problems, bad)
     manager.check(inventory, problems)
     backup.check(inventory, problems)
+    quotas.check_limits(inventory, problems)
     if not inventory.nodes:
         return None
     nodes.check(inventory, problems, bad)
@@ -197,6 +207,7 @@ def plan(inventory: Inventory, among: dict[str, frozenset[str]], options: Option
     other_work = inventory.leaving or options.repairing or options.upgrading
     if not problems and inventory.has_ceph:
         growth.check(inventory, devices, problems.warn if other_work else problems.add)
+    quotas.check(inventory, problems, only_warn=bool(other_work) and not options.restoring)
     kinds.check_devices(inventory, devices, problems)
     holders = Holders(inventory.with_others(), vm_options.nodes_of_others(inventory, problems) | among, problems)
     pairs = Pairs(inventory.with_others(), holders, partial(node_rooms, inventory.with_others(), devices), problems)

@@ -26,3 +26,27 @@ argument_specs:
         description: >-
           Accept today's defaults for a cluster that cairn.hci 0.1 has set up. Without it, the first run stops where they would change fencing or Ceph,
           install a manager or start backups, and says how to keep each. Pass it once, with C(-e).
+      preflight_quotas:
+        type: dict
+        default: {}
+        version_added: 1.2.0
+        description:
+          - What the VMs of a group or of a tenant may take together, by the name of that group or user. Set it for the group C(nodes).
+          - Only new VMs and growth are refused, never what exists. Each value has the options of the entry point C(preflight_quotas).
+  preflight_quotas:
+    short_description: One quota of preflight_quotas
+    description: The limits of a group or a tenant. What it leaves out is unlimited. Stopped VMs count, too.
+    version_added: 1.2.0
+    options:
+      vms:
+        type: int
+        description: The number of VMs.
+      cpus:
+        type: int
+        description: The sum of their C(vm_vcpus).
+      memory:
+        type: str
+        description: The sum of their C(vm_memory), with a unit.
+      disks:
+        type: dict
+        description: "The sum of the sizes of their disks in each pool, such as C({vms: 2TiB, fast: 200GiB}). With V(0), a pool takes no disk."

@@ -53,6 +53,7 @@
     upgrading: "{{ _preflight_upgrading | default(false) }}"
     adopting: "{{ _preflight_adopting | default(false) }}"
     repairing: "{{ _preflight_repairing | default('vm' in ansible_skip_tags or not ansible_run_tags | intersect(['all', 'tagged', 'vm'])) }}"
+    restoring: "{{ _preflight_restoring | default(false) }}"
     facts: false
     others: "{{ _preflight_others.results | default([]) }}"
   run_once: true

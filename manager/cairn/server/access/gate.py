@@ -54,6 +54,7 @@ FOR_EVERYBODY = {
     "GET /api/v1/disks",
     "GET /api/v1/events",
     "GET /api/v1/problems",
+    "GET /api/v1/quotas",
     "GET /api/v1/settings",
     "GET /api/v1/state",
     "GET /api/v1/vms",

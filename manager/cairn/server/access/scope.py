@@ -11,12 +11,14 @@ from functools import partial
 from typing import Any, TypeVar, cast
 
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.quotas import ABOUT
 
 from cairn.errors import Forbidden, Missing, Refused
-from cairn.models import Change, Incident, Problem, Run, State, Storage, User, Verb
+from cairn.models import Change, Incident, Problem, Quota, Run, State, Storage, User, Verb
 from cairn.server.inventory import Declared
 from cairn.server.inventory.findings import Quoted
 from cairn.server.inventory.history import Record
+from cairn.server.inventory.quotas import Meter, described, quotas_in
 from cairn.server.manager import Manager
 from cairn.server.people.tenant import tenancy_of
 from cairn.server.runs.past import KEPT
@@ -102,8 +104,14 @@ def problems_for(user: User, problems: Sequence[Problem], known: Collection[str]
     if user.vms is None:
         return list(problems)
     own = {*_own(user), *known}
-    # Without `about`, a sentence begins with its object.
-    kept = [one for one in problems if own.intersection(WORD.findall(one.about) or WORD.findall(one.text)[:1])]
+
+    def is_own(one: Problem) -> bool:
+        if one.about.startswith(ABOUT):
+            return one.about.removeprefix(ABOUT) in tenancy_of(user).quotas()
+        # Without `about`, a sentence begins with its object.
+        return not own.isdisjoint(WORD.findall(one.about) or WORD.findall(one.text)[:1])
+
+    kept = list(filter(is_own, problems))
     return _masked(user, kept, known) + ([Problem(text=OTHERS)] if len(kept) < len(problems) else [])
 
 
@@ -149,6 +157,13 @@ def declared_for(user: User, declared: Declared) -> Declared:
     vms = {name: shown(values) for name, values in declared.vms.items() if name in user.vms}
     groups = {name: hosts for name, hosts in declared.groups.items() if name in user.groups}
     return replace(declared, vms=vms, nodes={}, groups=groups, findings=[], users=None, shown=shown)
+
+
+def quotas_for(user: User, parts: Manager) -> list[Quota]:
+    """Return the quotas that a user may see. One that also counts others' VMs would tell a tenant of these."""
+    declared = parts.inventory.declared()
+    meter, own = Meter(declared, parts.inventory.live), tenancy_of(user).quotas()
+    return [described(one, meter) for one in quotas_in(declared) if user.vms is None or one.name in own]
 
 
 def verbs_for(user: User, parts: Manager) -> list[Verb]:

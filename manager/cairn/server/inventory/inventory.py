@@ -31,6 +31,7 @@ from cairn.server.inventory.history import History, Record
 from cairn.server.inventory.networks.words import foretell, network_title
 from cairn.server.inventory.outline import Excerpt, Outline, footprints_in, narrowed, outline, texts, updated
 from cairn.server.inventory.pushes import compare
+from cairn.server.inventory.quotas import Live, exceeded
 from cairn.server.inventory.reader import Reader
 from cairn.server.inventory.revert import drops_later, merge, opposite
 from cairn.server.inventory.secrets import Secrets
@@ -56,6 +57,7 @@ class Draft:
     before: Declared
     after: Declared
     secrets: Secrets
+    live: Live
     warnings: Sequence[Effect] = ()
 
     @property
@@ -94,7 +96,7 @@ class Draft:
                         f"{edit.host}: {name} has another value in a part of the inventory that can't be edited here."
                     )
                     problems.append(Problem(text=text, about=edit.host, field=name))
-        return problems
+        return problems + list(exceeded(self.before, self.after, self.live))
 
     def _differ(self, name: str, one: object, other: object) -> bool:
         """Whether two values of a setting mean something else; 4 and "4" are the same."""
@@ -140,6 +142,7 @@ class Inventory:
         self.git = Git(settings.home / "inventory.git")
         self.git.create()
         self.reader = Reader(settings)
+        self.live = Live()  # The application asks the cluster.
         self._trees = Trees(settings.home, self.git)
         self._known: OrderedDict[str, Declared] = OrderedDict()
         self._lock = threading.Lock()
@@ -285,7 +288,7 @@ class Inventory:
         elif files and known:
             after = self._read_vms(before, edits, known)
         after = after or self.draft_files(edits, files, before.commit).after
-        return Draft(edits, files, before, after, self.secrets, warnings)
+        return Draft(edits, files, before, after, self.secrets, self.live, warnings)
 
     def draft_files(self, edits: Sequence[Edit], files: Mapping[str, str | None], base: str | None = None) -> Draft:
         """Return new texts of files as a draft. Raise Refused if the inventory could then not be read."""
@@ -293,7 +296,7 @@ class Inventory:
         before = self.declared(base)
         after = self._read(before.commit, files) if files else before
         check_read(after.findings)
-        return Draft(edits, files, before, after, self.secrets)
+        return Draft(edits, files, before, after, self.secrets, self.live)
 
     def way_back(self, record: Record) -> Draft:
         """Return the opposite of a change. Raise Refused if later changes are in the way."""

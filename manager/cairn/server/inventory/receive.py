@@ -17,6 +17,7 @@ from cairn.server.inventory.findings import added
 from cairn.server.inventory.first import reason
 from cairn.server.inventory.git import MAIN, NOBODY
 from cairn.server.inventory.inventory import Inventory
+from cairn.server.inventory.quotas import exceeded
 from cairn.server.settings import load
 
 
@@ -28,8 +29,11 @@ def check_push(inventory: Inventory, old: str, new: str) -> list[Problem]:
         return [Problem(text="This would undo changes of others; run 'git pull --rebase', then push again.")]
     if found := list(unwanted(inventory, new)):
         return found
-    before = inventory.declared(old).findings if old != NOBODY else []
-    return list(added(before, inventory.declared(new).findings))
+    after = inventory.declared(new)
+    if old == NOBODY:
+        return list(added([], after.findings))
+    before = inventory.declared(old)
+    return [*added(before.findings, after.findings), *exceeded(before, after, inventory.live)]
 
 
 def unwanted(inventory: Inventory, new: str) -> Iterator[Problem]:

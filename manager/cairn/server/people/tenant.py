@@ -24,11 +24,13 @@ class Tenancy:
         declared: Collection[str] = (),
         history: Callable[[], Iterable[Record]] = tuple,
         live: Callable[[], Iterable[str]] = tuple,
+        quotas: Callable[[], Collection[str]] = tuple,
     ) -> None:
         self.granted = granted  # the VMs and groups, as manager_users has them
         self.declared = declared  # all VMs of the inventory
         self.history = history  # the newest first
         self.live = live  # all VMs of the cluster
+        self.quotas = quotas  # those that only count VMs of the tenant
 
     @cached_property
     def _records(self) -> list[Record]:

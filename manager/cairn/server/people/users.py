@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 from cairn.errors import Forbidden, NotLoggedIn, Refused
 from cairn.models import Problem, Program, Role, User
+from cairn.server.inventory.quotas import only_for
 from cairn.server.people.attempts import Attempts
 from cairn.server.people.directory import Directory
 from cairn.server.people.factors import WRONG, Factors
@@ -249,6 +250,7 @@ class Users:
             declared.vms.keys(),
             self._inventory.history.list,
             lambda: (vm.name for vm in self._cluster.state(watching=False).vms),
+            lambda: only_for(declared, vms, [person.name, *own]),
         )
         return Tenant(name=person.name, role=person.role, vms=sorted(vms), groups=own, tenancy=tenancy)
 

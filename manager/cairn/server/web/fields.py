@@ -113,6 +113,7 @@ class Field:
     titles: dict[str, str] = field(default_factory=dict)  # what people read instead of a choice
     options: dict[str, Field] = field(default_factory=dict)  # of each item, if it is a list of disks or networks
     required: bool = False
+    quota: str = ""  # what is left for it
 
     @property
     def nothing(self) -> Any:

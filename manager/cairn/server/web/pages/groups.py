@@ -14,6 +14,7 @@ from cairn.server.web.fields import Field, field_of, label, vm_fields
 from cairn.server.web.pages.drawer import drawer
 from cairn.server.web.pages.vmform import asked, fitted
 from cairn.server.web.proposals import Answers, changed, propose, read
+from cairn.server.web.quotas import with_quotas
 from cairn.server.web.view import Look, View
 
 router = APIRouter()
@@ -39,7 +40,7 @@ def ask(view: Look, group: str, name: str, again: str = "") -> Response:
     context = {
         "at_once": bool(again),
         "title": f"All of {group}: {label(name).lower()}",
-        "first": list(fields.values()),
+        "first": list(with_quotas(view, group, fields).values()),
         "values": values | asked(view, again),
     }
     return drawer(view, "form", **context)

@@ -26,6 +26,7 @@ from cairn.server.web.fields import Field, vm_fields
 from cairn.server.web.firstlogin import login, user_of, without_password
 from cairn.server.web.pages.vmform import fitted
 from cairn.server.web.proposals import Answers, propose, read
+from cairn.server.web.quotas import for_new_vm
 from cairn.server.web.sizes import first_choice, first_disk, sizes
 from cairn.server.web.view import Look, View
 
@@ -103,6 +104,7 @@ def ask(view: Look, again: str = "", source: str = "", system: str = "") -> Resp
         "name": before.host or (free_name(copy.vm, declared.order) if copy else ""),
         "copy": copy,
         "groups": groups,
+        "quotas": for_new_vm(view, groups),
         "fields": fields,
         "image": _system(view, fields, system) or disk.get("image") or values.get("vm_image") or "",
         "user": user_of(values | {"vm_user": None}),

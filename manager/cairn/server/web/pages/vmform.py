@@ -24,6 +24,7 @@ from cairn.server.web.items import Item, items_of, with_disk, with_nic
 from cairn.server.web.pages.drawer import drawer
 from cairn.server.web.pages.vm import SETTINGS, detached_disks
 from cairn.server.web.proposals import Answers, changed, propose, read
+from cairn.server.web.quotas import with_quotas
 from cairn.server.web.view import Look, View
 from cairn.words import size
 
@@ -103,7 +104,7 @@ def asked(view: View, again: str) -> dict[str, Any]:
 @router.get("/vms/{name}/settings/{names}")
 def ask(view: Look, name: str, names: str, again: str = "") -> Response:
     """Ask for new values of some settings."""
-    values, fields = _written(view, name) | asked(view, again), _fields(view, name, names)
+    values, fields = _written(view, name) | asked(view, again), with_quotas(view, name, _fields(view, name, names))
     title = next((title for title, own in SETTINGS.items() if own == list(fields)), ", ".join(map(label, fields)))
     context = {
         "at_once": bool(again),
@@ -184,6 +185,7 @@ def _suggested(view: View, name: str, variable: str) -> Item:
 def ask_item(view: Look, name: str, variable: str, place: str, whole: bool = False) -> Response:
     """Ask for new values of a disk or network, or for a new one. The `whole` form has no fold."""
     _at, _item_itself, shown, fields = _item(view, name, variable, place)
+    fields = with_quotas(view, name, fields)
     new, first = place == "new", list(fields) if whole else FIRST[variable]
     context = {
         "title": f"{name}: {f'new {ITEMS[variable]}' if new else _called(variable, place, shown)}",
@@ -250,6 +252,7 @@ def _detached(view: View, name: str, disk: str) -> tuple[Item, dict[str, Field]]
 def ask_attaching(view: Look, name: str, disk: str) -> Response:
     """Show what it would mean to give a VM one of its detached disks again."""
     item, fields = _detached(view, name, disk)
+    fields = with_quotas(view, name, fields)
     context = {"title": f"{name}: attach {disk}", "at_once": True, "first": list(fields.values()), "values": item}
     return drawer(view, "form", name, **context)
 
