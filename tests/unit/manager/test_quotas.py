@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import threading
 import time
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
@@ -75,10 +76,20 @@ class Site:
         """Return what is wrong with an edit."""
         return [one["text"] for one in self.propose(user, **edit)["problems"]]
 
+    def settle(self) -> None:
+        """Wait for the runs of all changes."""
+        deadline = time.monotonic() + 60
+        while any(run.change and run.state in UNDER_WAY for run in self.parts.runs.list()):
+            assert time.monotonic() < deadline
+            time.sleep(0.05)
+
 
 @pytest.fixture
-def site(tmp_path: Path, reader: Reader) -> Site:
-    return Site(tmp_path, reader)
+def site(tmp_path: Path, reader: Reader) -> Iterator[Site]:
+    found = Site(tmp_path, reader)
+    with TestClient(found.app, "https://cairn"):  # The cluster needs the application's event loop.
+        yield found
+        found.settle()
 
 
 def meeting(inventory: Inventory, count: int) -> Any:
@@ -110,7 +121,7 @@ def test_changes_that_only_fit_alone_do_not_both_land(
     assert [one["problems"] for one in changes] == [[]] * len(edits)
     if not in_turn:  # Each has passed all checks, and is about to commit, as a click and a push can be.
         commits = site.parts.changes.commits
-        commits._rebasing = commits._taking_room = threading.Semaphore(len(edits))
+        commits._rebasing, commits._taking_room = threading.Semaphore(len(edits)), threading.Semaphore(len(edits))
         monkeypatch.setattr(site.inventory, "advance", meeting(site.inventory, len(edits)))
     before, start, clients = site.inventory.head(), threading.Barrier(len(edits)), list(map(site.user, users))
 
@@ -123,9 +134,7 @@ def test_changes_that_only_fit_alone_do_not_both_land(
     assert sorted(one.status_code for one in answers) == [202] + [422] * (len(edits) - 1)
     assert all(f"shop would have {sentence}" in one.text for one in answers if one.status_code == 422)
     assert site.inventory.git.text("rev-list", "--count", f"{before}..{site.inventory.head()}").strip() == "1"
-    run = next(one.json()["id"] for one in answers if one.status_code == 202)
-    while site.parts.runs.get(run).state in UNDER_WAY:
-        time.sleep(0.05)
+    site.settle()
     own = [vm for vm in site.cluster.state().vms if vm.name in ("web1", "web2", "a1", "a2", "a3")]
     assert (len(own), sum(vm.memory for vm in own)) == ((3, 13 * GIB) if "new" in edits[0] else (2, 15 * GIB))
 
@@ -226,9 +235,10 @@ def test_a_refusal_is_at_its_field(site: Site) -> None:
 
 
 def test_a_push(inventory: Inventory, clone: test_push.Clone) -> None:
-    clone.write("    ceph_osd", "    preflight_quotas: {vsm: {memory: 5GiB}}\n    ceph_osd", "A quota")
+    clone.write("    ceph_osd", "    preflight_quotas: {vsm: {memory: 5GiB, disks: {vms: 1GiB}}}\n    ceph_osd", "A quota")
     assert "preflight_quotas.vsm: vsm is neither a group nor a tenant; did you mean vms?" in clone.git("push")
     clone.write("vsm", "vms", "A quota below what there is")
+    # Its disk has no size.
     clone.write("db1:", "db2:", "Another name")
     assert "rejected" not in clone.git("push")
     head = inventory.head()

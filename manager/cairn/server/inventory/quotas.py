@@ -6,7 +6,7 @@ also compared with the one before it. The main branch moves one commit at a time
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterator
 from dataclasses import dataclass
 from functools import partial
@@ -25,6 +25,9 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import origin
 from cairn.models import Allowance, Problem, Quota, Vm
 from cairn.server.inventory.declared import Declared, disk_names, disks_of
 
+# The variables that decide what a VM takes.
+COUNTED = ("vm_state", "vm_vcpus", "vm_memory", "vm_disks", "vm_image", "vm_from")
+
 
 @dataclass(frozen=True)
 class Live:
@@ -34,9 +37,9 @@ class Live:
     undeclared: Callable[[str], Vm | None] = lambda _name: None  # a VM that exists, and is new to the inventory
 
 
-def quotas_in(declared: Declared) -> list[quotas.Quota]:
-    """Return the quotas of a commit."""
-    written = next(iter(declared.nodes.values()), {}).get(quotas.VARIABLE)
+def quotas_in(declared: Declared, *, limits_of: Declared | None = None) -> list[quotas.Quota]:
+    """Return the quotas of a commit, or those of another one with the VMs that they would count in this."""
+    written = next(iter((limits_of or declared).nodes.values()), {}).get(quotas.VARIABLE)
     return quotas.quotas_of(written, declared.groups, quotas.tenants_of(declared.users or [])) if written else []
 
 
@@ -82,18 +85,28 @@ def _existing(vm: Vm | None) -> Use:
     return use
 
 
+def _without_renamed(vms: list[str], before: Declared, after: Declared) -> list[str]:
+    """Leave out each new VM that is like one that is gone, and that one. The disks still have the old name."""
+    gone, renamed = defaultdict[str, list[str]](list), set[str]()
+    for vm in (vm for vm in vms if vm not in after.vms):
+        gone[repr([before.vms[vm][name] for name in COUNTED])].append(vm)
+    for vm in (vm for vm in vms if vm not in before.vms):
+        if alike := gone[repr([after.vms[vm][name] for name in COUNTED])]:
+            renamed |= {vm, alike.pop()}
+    return [vm for vm in vms if vm not in renamed]
+
+
 def exceeded(before: Declared, after: Declared, live: Live) -> Iterator[Problem]:
     """Yield what a commit adds beyond its quotas. A VM that only joins a group, or gets another name, adds nothing."""
     if not (found := quotas_in(after)) or any(one.fatal for one in before.findings):
         return
     old, new = Meter(before, live), Meter(after, live)
-    had = {quota.name: quota.members for quota in quotas_in(before)}
-    for quota in found:
-        gone = [vm for vm in had.get(quota.name, ()) if vm not in after.vms]
+    for quota, earlier in zip(found, quotas_in(before, limits_of=after), strict=True):
+        differing = [vm for vm in {*quota.members, *earlier.members} if before.vms.get(vm) != after.vms.get(vm)]
+        own = [vm for vm in sorted(differing) if vm in quota.members or vm not in after.vms]
         changed = {
             vm: (old.use(vm) if vm in before.vms else _existing(live.undeclared(vm)), new.use(vm))
-            for vm in (*quota.members, *gone)
-            if before.vms.get(vm) != after.vms.get(vm)
+            for vm in _without_renamed(own, before, after)
         }
         for one in quotas.refusals(quota, changed, partial(new.total, quota)):
             yield Problem(text=one.text, about=one.about, field=one.field, page=one.page)
