@@ -255,7 +255,7 @@ class CopyTrouble(BaseModel):
     """A disk in a mirrored pool that doesn't have two equal copies."""
 
     vm: str
-    condition: Literal["lost", "split", "resync", "single", "different"]
+    condition: Literal["lost", "split", "resync", "single", "stranded", "different"]
     behind: str = ""  # the node whose copy is missing or catching up
     unsynced: int = 0  # the bytes that are still to be copied, or that differ
 
@@ -867,6 +867,7 @@ class Verb(BaseModel):
     role: str = "operate"  # who may: look, operate or change
     questions: list[Question] = []
     whole: bool = False  # only for users of the whole cluster, for example because it creates VMs that belong to nobody
+    needs: Literal["", "ceph", "pairs"] = ""  # it is only offered in a cluster with Ceph, or with a mirrored pool
     changes: bool = True  # takes the cluster's lock
     danger: bool = False
     done: str = ""  # its title in the history, with the questions' names in braces

@@ -235,7 +235,9 @@ def test_a_refusal_is_at_its_field(site: Site) -> None:
 
 
 def test_a_push(inventory: Inventory, clone: test_push.Clone) -> None:
-    clone.write("    ceph_osd", "    preflight_quotas: {vsm: {memory: 5GiB, disks: {vms: 1GiB}}}\n    ceph_osd", "A quota")
+    clone.write(
+        "    ceph_osd", "    preflight_quotas: {vsm: {memory: 5GiB, disks: {vms: 1GiB}}}\n    ceph_osd", "A quota"
+    )
     assert "preflight_quotas.vsm: vsm is neither a group nor a tenant; did you mean vms?" in clone.git("push")
     clone.write("vsm", "vms", "A quota below what there is")
     # Its disk has no size.
