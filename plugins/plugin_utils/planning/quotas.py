@@ -106,8 +106,8 @@ def _existing(vm: Machine, wanted: Use, inventory: Inventory) -> Use:
             disks.add_disk(disk["name"], disk["pool"] if moved else pool, size)
     # Its node may be away or reinstalled. A VM that was removed can have left its disks, but no seed.
     remains = _volume(inventory, vm.name, SEED)[0] or (inventory.absent and disks.amounts)
-    if size := defined.get(vm.name):
-        use = Use.of_vm(size["vcpus"], size["memory"])
+    if definition := defined.get(vm.name):
+        use = Use.of_vm(definition["vcpus"], definition["memory"])
     elif vm.name in defined or remains:
         use = Use.of_vm(vm.get("vm_vcpus"), size_or_zero(vm.get("vm_memory")))
     else:
