@@ -188,6 +188,10 @@ def test_networks(cairn: Run) -> None:
     assert [line.split()[0] for line in output.splitlines()[:3]] == ["Network", "lan", "dmz"]
 
 
+def test_a_cluster_without_quotas(cairn: Run) -> None:
+    assert cairn("quotas") == (0, "", "There is none.\n")
+
+
 def test_the_handbooks_commands_for_networks(cairn: Run) -> None:
     first, *others = examples("networks.md", "cairn").strip().splitlines()
     for line in others:

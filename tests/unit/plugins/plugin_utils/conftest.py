@@ -220,7 +220,7 @@ class World:
         self.leaving: list[str] = []
         # What the nodes answered that --limit leaves out.
         self.left_out: list[dict[str, Any]] = []
-        self.installing = self.repairing = False
+        self.installing = self.repairing = self.restoring = False
 
     def add_node(self, name: str) -> None:
         """Add a node like the others, with the next addresses."""
@@ -259,7 +259,7 @@ class World:
         """What the action plugin hands to the checks."""
         plugin, variables = ActionModule.__new__(ActionModule), self.variables() | {"inventory_hostname": "node1"}
         args = {"leaving": self.leaving, "others": self.left_out, "installing": self.installing}
-        plugin._task = SimpleNamespace(args=args | {"repairing": self.repairing})
+        plugin._task = SimpleNamespace(args=args | {"repairing": self.repairing, "restoring": self.restoring})
         # Stands for node_info on the node, which can reach every URL except those in .invalid.
         plugin._execute_module = lambda module_args, **_: {
             "node": {"unreachable_urls": {url: "404 Not Found" for url in module_args["urls"] if ".invalid/" in url}}

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -149,9 +148,10 @@ def test_a_new_cluster_must_fit(cluster: World) -> None:
 
 @pytest.mark.parametrize("restoring", [False, True])
 def test_a_repair_only_warns_unless_it_restores_a_new_vm(shop: World, restoring: bool) -> None:
-    shop.repairing, shop.hosts["db1"]["vm_vcpus"], problems = True, 2, Problems()
+    shop.repairing, shop.restoring, problems = True, restoring, Problems()
+    shop.hosts["db1"]["vm_vcpus"] = 2
     inventory, options, fetch = shop.read(problems)
-    plan = preflight.check(inventory, replace(options, restoring=restoring), problems, fetch)
+    plan = preflight.check(inventory, options, problems, fetch)
     assert (plan is None) == restoring
     said = problems.sentences() if restoring else problems.warnings()
     assert f"db1: shop would have 4 CPUs, but its quota allows 3{REMEDY}" in said
