@@ -187,7 +187,7 @@ def import_room(run: Run) -> None:
 
 
 def import_as_declared(run: Run) -> None:
-    """Check that the inventory doesn't make the VM from an image. That would only fail after the old one has stopped."""
+    """Check that the inventory doesn't make the VM from an image. That would fail after the old one has stopped."""
     vm = run.text("vm")
     if any(disk.get("clone_of") for disk in run.result("cairn_plan")["disks"] if disk["name"].rpartition(".")[0] == vm):
         text = f'Nothing was changed, because the inventory makes {vm} from an image; give it vm_image: "".'
