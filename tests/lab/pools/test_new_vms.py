@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import TRASHED
+
 from tests.lab.disks.test_guests import add_image, build
 from tests.lab.harness.basics import wait
 from tests.lab.harness.life import clear_console, shows
@@ -32,7 +34,7 @@ def remove(site, *vms):
     for vm in vms:
         del hosts[vm]
     left = {name for node in site.hosts for kind in OUTSIDE for name in volumes(site.cluster, node, kind)}
-    assert not {name for name in left if name.partition(".")[0] in vms}
+    assert not {name for name in left if name.partition(".")[0] in vms and TRASHED not in name}
 
 
 def write_all(machines, vm, word):
