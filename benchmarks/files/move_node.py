@@ -22,7 +22,7 @@ from xml.etree import ElementTree as ET
 LIBRARY, CODE = "/usr/local/lib/cairn/library/current", "ansible_collections.cairn.hci.plugins.module_utils."
 HOME, NAME, VOLUME, COPY = "vms", "bench-move", "bench-move.disk0", "bench-move.copy"
 MIB = 1 << 20
-SIZES = (8 * MIB, 1024 * MIB)
+SIZES = (8 * MIB, 512 * MIB)
 DOMAIN = f"""<domain type='qemu'><name>{NAME}</name><memory unit='MiB'>32</memory><os><type>hvm</type></os><devices>
 <controller type='usb' model='none'/>
 <disk device='disk'><driver name='qemu' type='raw' cache='writeback' discard='unmap'/>

@@ -102,9 +102,13 @@
     import_folder: "/var/lib/cairn-upload/{{ vm }}"
     import_pool: *pool
   tasks:
-    - name: Check that this node can create the disks as they are declared
+    - name: Check that the VM has no image
       cairn.hci.verb:
-        checks: [import_as_declared, import_node]
+        checks: [import_as_declared]
+
+    - name: Check that this node can create the disks
+      cairn.hci.verb:
+        checks: [import_node]
 
     - name: Choose the pair of nodes for disks in a mirrored pool
       cairn.hci.vm_pair:

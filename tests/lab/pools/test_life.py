@@ -64,7 +64,10 @@ def test_a_vm_returns_to_a_snapshot(machines, play, kind):
     write(machines, kind.vm, "tuesday")
     play("vm/rollback", vm=kind.vm, snapshot="monday")
     assert note(machines, kind.vm) == "monday"
-    play("vm/remove_snapshot", vm=kind.vm, snapshot="monday")
+    # A local disk with a snapshot could not migrate.
+    (before,) = set(re.findall(r"rollback-[\d-]+", play("vm/snapshots", vms=kind.vm)))
+    for snapshot in ("monday", before):
+        play("vm/remove_snapshot", vm=kind.vm, snapshot=snapshot)
 
 
 @each("san")
