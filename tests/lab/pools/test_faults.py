@@ -35,7 +35,7 @@ FILLING = {
         f"rm -f {FILLER}*",
     ),
     "fast": (
-        "lvcreate -qq --thin cairn-fast/ --virtualsize 1T --name filler && "
+        "lvcreate -qq --thin cairn-fast/+pool --virtualsize 1T --name filler && "
         "! dd if=/dev/zero of=/dev/cairn-fast/filler bs=4M oflag=direct",
         "lvremove -qq --yes cairn-fast/filler",
     ),
