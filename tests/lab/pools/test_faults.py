@@ -155,6 +155,8 @@ def test_a_full_pool_pauses_its_vm_until_there_is_room(writing, server, kind):
         return [] if "I/O error" in state else [f"{kind.vm} is {state}"]
 
     with unharmed(writing):
+        # After a migration, a local disk has all its blocks.
+        writing.run(kind.vm, "fstrim /data")
         try:
             run(fill)
             writing.on(kind.vm, WRITE_MUCH)
