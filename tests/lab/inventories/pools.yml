@@ -1,5 +1,5 @@
-# Three nodes with their own kernels, a pool of each kind, and a VM on each. The lab's storage server has the share and the LUN,
-# which the nodes reach on the management network and on the storage network.
+# Three nodes with their own kernels, a pool of each kind, and a VM on each but the mirrored one. The lab's storage server has the
+# share and the LUN, which the nodes reach on the management network and on the storage network.
 lab:
   children: {nodes: {}, vms: {}}
   vars:
@@ -23,6 +23,7 @@ nodes:
     network_storage: {interface: eno2, cidr: 10.85.1.0/24}
     storage_pools:
       fast: {kind: local, devices: [/dev/disk/by-id/ata-LAB_LOCAL]}
+      twice: {kind: mirrored, devices: [/dev/disk/by-id/ata-LAB_MIRRORED]}
       nas: {kind: nfs, server: 10.85.1.5, path: /srv/vms}
       san:
         kind: san
