@@ -236,7 +236,7 @@ class Driver(ABC):
         spec = json.loads((self.directory(node) / "node.json").read_text())
         for nic in spec["nics"]:
             if nic["name"] == name and Path("/sys/class/net", nic["link"]).exists():
-                network.plug(nic["link"], nic["bridge"], cable)
+                network.plug(nic["link"], nic["bridge"], monitor.outside(spec, cable))
                 monitor.set_link(spec, nic, up=cable != network.OUT)
 
     def unplugged(self, node: Machine) -> list[str]:

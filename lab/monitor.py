@@ -11,7 +11,16 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+import network
 import qmp
+
+
+def outside(spec: dict[str, Any], cable: str) -> str:
+    """Return what to do with this machine's end of a cable.
+
+    User Mode Linux gives a card up for good when one write fails, as it does while that end is down.
+    """
+    return network.SILENT if "serial" in spec and cable == network.OUT else cable
 
 
 def set_link(spec: dict[str, Any], nic: dict[str, str], *, up: bool) -> None:

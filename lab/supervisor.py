@@ -35,7 +35,7 @@ def plug_all(spec: dict[str, Any], unplugged: Path, process: subprocess.Popen[by
                 return
             time.sleep(0.02)
         cable = cables.get(nic["segment"], network.IN)
-        network.plug(nic["link"], nic["bridge"], cable)
+        network.plug(nic["link"], nic["bridge"], monitor.outside(spec, cable))
         if cable == network.OUT:
             monitor.set_link(spec, nic, up=False)
 
