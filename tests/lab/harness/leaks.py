@@ -16,6 +16,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from typing import Any
 
+from tests.lab.harness.cluster import PYTHON
 from tests.lab.harness.machines import Machines
 
 SHORTEST = 8
@@ -27,6 +28,13 @@ FILES = (
     " /var/lib/ceph/mon/*/keyring /etc/libvirt/secrets/*.base64"
 )
 READ = f"""for file in {FILES}; do [ -f $file ] && printf '%s ' $file && base64 -w0 $file && echo; done; true"""
+STORED = """
+import json
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import table
+from ansible_collections.cairn.hci.plugins.module_utils.store.etcd_authority import own_authority
+found = {f"the secret of {one.path}": one.secret for one in table.read().entries.values()}
+print(json.dumps(found | ({"the authority of etcd": own_authority()["key"]} if own_authority() else {})))
+"""
 GREP = "grep --recursive --devices=skip --text --no-messages --only-matching --fixed-strings --file=-"
 PLACES = "/boot /dev/shm /etc /home /opt /root /run /srv /tmp /usr/lib/ocf /usr/local /usr/sbin /var"
 # grep reads the patterns from standard input, because the process list must not contain them.
@@ -93,6 +101,7 @@ class Lab(Machines):
             found |= {
                 f"config-key {name}": key.encode() for key in keys(text) if name.startswith(("cairn/", "dm-crypt/"))
             }
+        found |= {name: text.encode() for name, text in json.loads(self.ask(first, PYTHON, STORED) or "{}").items()}
         for node in self.nodes:
             for line in self.ask(node, READ).splitlines():
                 name, _space, text = line.partition(" ")

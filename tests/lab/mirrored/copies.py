@@ -12,6 +12,7 @@ import pytest
 
 from tests.lab.harness.basics import expect, wait
 from tests.lab.harness.cluster import PYTHON, Cluster
+from tests.lab.harness.site import Site
 from tests.lab.pools.kinds import ANSWER_SECONDS, await_records
 
 SLOW = 4
@@ -40,6 +41,13 @@ def nodes_of(cluster: Cluster, vm: str = VM) -> tuple[str, str]:
     return primary, secondary
 
 
+def unpair(site: Site) -> None:
+    """Let the cluster choose the nodes of all VMs. A pair that is named stays as it is."""
+    for declared in site.tree["vms"]["hosts"].values():
+        declared.pop("vm_pair", None)
+        declared.pop("vm_prefer", None)
+
+
 def await_home(cluster: Cluster, node: str, vm: str = VM) -> None:
     """Wait until Pacemaker runs a VM on a node. A node that has just booted answers before it knows that."""
     wait(lambda: [] if (home := cluster.homes().get(vm)) == node else [f"{vm} runs on {home}"], ANSWER_SECONDS)
@@ -53,6 +61,17 @@ def await_alone(cluster: Cluster, node: str, vm: str = VM) -> None:
         return [] if found and found[1] == {node} else [f"the pair and the current copies of {vm} are {found}"]
 
     wait(others, ANSWER_SECONDS)
+
+
+def await_fenced(cluster: Cluster, node: str) -> None:
+    """Wait until Pacemaker knows that a node is off."""
+
+    def unfenced() -> list[str]:
+        found = cluster.crm_mon().find(f"nodes/node[@name='{node}']")
+        off = found is not None and found.get("online") == found.get("unclean") == "false"
+        return [] if off else [f"{node} is not fenced"]
+
+    wait(unfenced, ANSWER_SECONDS)
 
 
 def unsynced(cluster: Cluster) -> list[str]:

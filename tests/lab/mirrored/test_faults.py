@@ -11,7 +11,17 @@ from network import OUT
 from tests.lab.harness.basics import expect, record, wait
 from tests.lab.harness.cluster import PYTHON
 from tests.lab.harness.migrations import TABLE, SlowCopy, block
-from tests.lab.mirrored.copies import LAB, POOL, VM, WITH_POOL, await_alone, await_home, nodes_of, survived
+from tests.lab.mirrored.copies import (
+    LAB,
+    POOL,
+    VM,
+    WITH_POOL,
+    await_alone,
+    await_fenced,
+    await_home,
+    nodes_of,
+    survived,
+)
 from tests.lab.pools.kinds import ANSWER_SECONDS, await_records
 from tests.lab.pools.test_faults import BYSTANDER_SECONDS, READ_MUCH, WRITE_MUCH
 
@@ -43,18 +53,6 @@ def cut_replication(cluster, node, peer):
         address for address, name in cluster.addresses.items() if name == peer and address != "127.0.0.1"
     )
     block(cluster, node, *(f"ip saddr {{ {addresses} }} tcp {end} {DRBD_PORTS} drop" for end in ("sport", "dport")))
-
-
-def await_fenced(cluster, node):
-    def unfenced():
-        found = cluster.crm_mon().find(f"nodes/node[@name='{node}']")
-        return (
-            []
-            if found is not None and found.get("online") == found.get("unclean") == "false"
-            else [f"{node} is not fenced"]
-        )
-
-    wait(unfenced, ANSWER_SECONDS)
 
 
 def test_the_primary_is_killed(writing):

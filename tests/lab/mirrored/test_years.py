@@ -9,21 +9,42 @@ from tests.lab.harness.basics import wait
 from tests.lab.harness.cluster import PYTHON
 from tests.lab.harness.machines import Machines
 from tests.lab.harness.migrations import TABLE
-from tests.lab.mirrored.copies import LAB, POOL, VM, WITH_POOL, await_alone, await_whole, nodes_of, survived
-from tests.lab.mirrored.test_faults import await_fenced, cut_replication
+from tests.lab.mirrored.copies import (
+    LAB,
+    POOL,
+    VM,
+    WITH_POOL,
+    await_alone,
+    await_fenced,
+    await_whole,
+    nodes_of,
+    survived,
+)
+from tests.lab.mirrored.test_faults import cut_replication
 from tests.lab.pools.kinds import ANSWER_SECONDS, await_records, note, write
 
 pytestmark = LAB
 WITH_COPY = f"""{WITH_POOL}
 from dataclasses import replace
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.copies import choose
-from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import table
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import drbd, table
+from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+import os, subprocess
 copy = pool.copy("{VM}.disk0")
 """
 # Beneath DRBD, and at the end of the disk, where the guest doesn't write.
 LAST_BLOCK = "print(pool.disks.group.device(copy.data), copy.entry.size // 4096 - 1)"
 MAKE_DUE = "table.change(copy.entry, lambda now: replace(now, verified=0))"
 KEEP = f"print(choose(dict(name={VM!r}, keep=True, by='test'), False)['changed'])"
+# As somebody would who takes the handler for an obstacle.
+BY_HAND = """
+drbd.setup("disk-options", copy.number, "--fencing=dont-care")
+drbd.setup("primary", copy.number, "--force=yes")
+with open(copy.device, "r+b", buffering=0) as device:
+    os.pwrite(device.fileno(), os.urandom(4096), copy.entry.size - 4096)
+    os.fsync(device.fileno())
+wait(lambda: not subprocess.call([drbd.SETUP, "secondary", str(copy.number)]), 60)
+"""
 DIFFER = f"The two copies of {VM} differ"
 
 
@@ -50,6 +71,21 @@ def test_a_comparison_finds_a_changed_block_and_a_choice_mends_it(writing):
         wait(lambda: [] if writing.run(secondary, read) == good else ["the block still differs"], ANSWER_SECONDS)
     assert writing.run(primary, read) == good
     assert DIFFER not in status(writing, primary)
+
+
+def test_a_split_brain_is_reported_and_a_person_ends_it(site, writing):
+    primary, secondary = nodes_of(writing)
+    with survived(writing):
+        cut_replication(writing, secondary, primary)
+        await_alone(writing, primary)
+        writing.run(secondary, "systemctl stop cairn-mirrored")
+        call(writing, secondary, BY_HAND)
+        writing.run(secondary, f"nft delete table {TABLE}; systemctl start cairn-mirrored")
+        wait(lambda: [] if "split brain" in status(writing, primary) else ["nothing is reported"], ANSWER_SECONDS)
+        shown = site.succeed("vm/choose_copy", vm=VM)
+        assert f"{secondary}: {POOL}/{VM}.disk0: UpToDate, NOT current" in shown
+        site.succeed("vm/choose_copy", vm=VM, keep=primary, seen=re.findall(r"seen=(\w+)", shown)[0])
+    assert "split brain" not in status(writing, primary)
 
 
 def test_a_person_starts_the_stale_copy_and_the_newer_one_is_replaced(site, writing):
