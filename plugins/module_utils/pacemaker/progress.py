@@ -204,6 +204,9 @@ class Watch:
         """Return the failures of migrations whose source is gone, and so can't report them."""
         return {
             f"{STAYS}{vm} lost": f"{vm} did not migrate to {one['to']}: {one['node']} was lost."
+            # To a node that has just booted, all are offline.
+            if state["ready"]
+            else f"{vm} may not have migrated to {one['to']}: a node was lost meanwhile."
             for vm, one in self.migrations.items()
             if one["node"] in state["offline"] and one["state"] in ("waiting", "copying") and self.scope.owns(vm, one)
         }

@@ -141,6 +141,15 @@ def test_a_run_gives_up_on_a_node_without_the_service_and_knows_of_a_lost_one(wo
     assert watch.problems(live=False) == ["a did not migrate to node2: node1 was lost."]
 
 
+def test_a_node_without_quorum_does_not_name_the_lost_one(world):
+    world.ask(a="node2")
+    watch = progress.Watch(0)
+    watch.see(underway.look(0), 1)
+    world.nodes["node1"]["online"] = "false"
+    watch.see(underway.look(0) | {"ready": False}, 2)
+    assert watch.problems(live=False) == ["a may not have migrated to node2: a node was lost meanwhile."]
+
+
 def test_a_run_gives_up_on_a_libvirt_that_hangs(world):
     world.ask(a="node2")
     world.mover.transfers["a"].state = lambda: progress.HANGING
