@@ -8,16 +8,21 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from tests.lab.harness.basics import Played
+from tests.lab.harness.cluster import ETCD, PYTHON
 from tests.lab.harness.machines import Machines
 from tests.lab.harness.site import Site
 
 # Each prints a line with "selftest" for what is left.
-IN_CLUSTER = """
+IN_CLUSTER = f"""
 rbd ls vms; rbd trash ls vms; rados -p vms ls | grep -v ^rbd_data
 for object in cairn.vms cairn.backups cairn.restore; do rados -p vms listomapkeys $object; done
 rados -p vms listxattr cairn.locks | grep -v '^lock.selftest$'
 cibadmin --query --scope configuration
 cairn-backup forget
+test -e {ETCD} && {PYTHON} <<'END'
+from ansible_collections.cairn.hci.plugins.module_utils import etcd
+print(*etcd.Client(60).read(etcd.get("/", prefix=True)), sep="\\n")
+END
 """
 ON_NODES = """
 virsh list --all --name; ls /var/log/libvirt/qemu /etc/libvirt/qemu; ss -Hxl | grep cairn-selftest
