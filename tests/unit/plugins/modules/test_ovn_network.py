@@ -54,6 +54,11 @@ PLAN: dict[str, Any] = {
 }
 
 
+def rows():
+    """The database, without the state of its ports, which ovn-northd writes when it gets to it."""
+    return {key: row | {"up": None} for key, row in Northbound().read().items()}
+
+
 @pytest.fixture
 def configure(northbound: dict[str, str], run_module: Any) -> Configure:
     """Run the module with a changed plan."""
@@ -108,23 +113,23 @@ def test_a_vm_cant_take_the_address_of_another_one(configure: Configure, run_mod
 def test_a_vm_that_is_no_longer_declared_keeps_its_network(configure: Configure) -> None:
     """It runs on, with its address, its floating address and its protection."""
     configure()
-    before = Northbound().read()
+    before = rows()
     without = configure(ports=PLAN["ports"][1:], undeclared=["web1"])
     assert not without["changed"]
-    assert Northbound().read() == before
+    assert rows() == before
     assert configure(ports=PLAN["ports"][1:])["changed"]
 
 
 def test_a_network_stays_while_an_undeclared_vm_uses_it(configure: Configure, run_module: Any) -> None:
     configure()
-    before = Northbound().read()
+    before = rows()
     renamed = {"azure" if name == "blue" else name: one for name, one in PLAN["networks"].items()}
     rest = {"networks": renamed, "ports": PLAN["ports"][2:], "balancers": {}}
     assert run_module("ovn_network", plan=PLAN | rest | {"undeclared": ["web1"]})["msg"] == (
         "network_isolated lacks networks that VMs outside the inventory use: blue (web1); declare them again, or "
         "remove the VMs first."
     )
-    assert Northbound().read() == before
+    assert rows() == before
 
 
 def test_others_can_get_what_a_removed_vm_had(configure: Configure) -> None:
