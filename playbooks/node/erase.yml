@@ -67,8 +67,8 @@
         name: cairn-mirrored.service
         state: stopped
 
-    - name: Take DRBD down
-      ansible.builtin.command: drbdsetup down all
+    - name: Take the copies down
+      ansible.builtin.command: /usr/bin/python3 -BI /usr/local/lib/cairn/mirrored.py down
       changed_when: true
 
     # Last, so that a run that is repeated comes here again.

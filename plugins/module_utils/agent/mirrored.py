@@ -5,6 +5,7 @@
 
 cairn-mirrored serve  Make the copies follow the store, and answer DRBD when it has lost a peer.
 cairn-mirrored leave  Disconnect them in order if the node is shutting down.
+cairn-mirrored down   Take them all down, when the node is erased. Their data stays.
 
 While it is stopped, the volumes go on working; but one that loses its peer then waits for the service.
 """
@@ -169,8 +170,11 @@ def main() -> int:
     try:
         if sys.argv[1:] == ["serve"]:
             Service().run()
+        elif sys.argv[1:] == ["down"]:
+            for number in drbd.states():
+                drbd.down(number)
         elif sys.argv[1:] != ["leave"]:
-            say("Usage: cairn-mirrored serve | cairn-mirrored leave", problem=True)
+            say("Usage: cairn-mirrored serve | leave | down", problem=True)
             return 2
         elif command.run("systemctl", "is-system-running", expected=command.ANY).strip() == "stopping":
             stop_secondaries()
