@@ -40,6 +40,8 @@ module:
   - verification
   - verb
   - vm_steps
+  - vsphere_import
+  - vsphere_info
   - work_info
   - xapi_vm
 filter:

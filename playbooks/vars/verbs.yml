@@ -201,6 +201,44 @@ verbs:
       - {name: shutdown_timeout, title: Seconds to wait for the old machine to shut down, type: integer, default: 300, advanced: true}
       - *lock
 
+  - name: list_vmware
+    title: List the VMs of vCenter or ESXi
+    playbook: vm/list_vmware.yml
+    help: Shows their folders, networks and datastores, and why some can't be imported. Changes nothing.
+    page: vms/vmware
+    role: change  # It makes a node connect to any host.
+    done: "{source}: VMs listed"
+    changes: false
+    questions:
+      - &vmware {name: source, title: vCenter or ESXi, required: true, help: "Such as vmware://administrator@vsphere.local@vcenter1, or vmware://root@esxi1."}
+      - &vmware_password {name: url_password, title: Password, type: secret, required: true}
+      - &vmware_fingerprint {name: fingerprint, title: Fingerprint, help: "SHA-256 of its certificate, unless the nodes trust that."}
+      - &vmware_machines {name: machines, title: VMs, help: "Names or patterns with commas, such as web*,db1. With !web3, one is left out."}
+      - &vmware_folder {name: folder, title: Folder, help: "Only the VMs in it or below it, such as DC/Web."}
+
+  - name: import_vmware
+    title: Import VMs from vCenter or ESXi
+    playbook: vm/import_vmware.yml
+    help: They are shut down together, and start here while their disks are copied. The old VMs stay as they are, and off.
+    page: vms/vmware
+    role: change
+    done: "VMs imported from {source}"
+    questions:
+      - *vmware
+      - *vmware_password
+      - *vmware_fingerprint
+      - *vmware_machines
+      - *vmware_folder
+      - {name: network, title: Network, help: For all interfaces that have no other choice. Needed if no network here has the old name.}
+      - {name: networks, title: A network for each old one, help: 'As JSON, such as {"VM Network": "lan", "DMZ": "dmz"}.'}
+      - {name: pool, title: Pool, help: For all disks that have no other choice., advanced: true}
+      - {name: pools, title: A pool for each datastore, help: 'As JSON, such as {"ssd1": "fast"}.', advanced: true}
+      - {name: names, title: New names, help: 'As JSON, such as {"Web Server": "web9"}.', advanced: true}
+      - {name: virtio, title: Give Linux guests virtio, type: bool, default: false, help: With virt-v2v. They start some minutes later., advanced: true}
+      - {name: bus, title: Disk drivers of the others, type: choice, choices: [virtio, scsi, sata], help: SATA by default., advanced: true}
+      - {name: shutdown_timeout, title: Seconds to wait for the old machines to shut down, type: integer, default: 300, advanced: true}
+      - *lock
+
   - name: export
     title: Export a VM
     playbook: vm/export.yml

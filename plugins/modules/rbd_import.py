@@ -48,9 +48,9 @@ options:
     type: int
     default: 0
   format: &format
-    description: The format of the disk in O(path).
+    description: The format of the disk in O(path). V(split_vmdk) is one whose O(pieces) are sparse extents.
     type: str
-    choices: [raw, qcow2, vmdk, vdi, vpc, vhdx, xva]
+    choices: [raw, qcow2, vmdk, vdi, vpc, vhdx, xva, split_vmdk]
     default: raw
   pieces: &pieces
     description:
@@ -152,7 +152,7 @@ disks:
 """
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.image.format import FORMATS
+from ansible_collections.cairn.hci.plugins.module_utils.image.format import FORMATS, SPLIT_VMDK
 from ansible_collections.cairn.hci.plugins.module_utils.image.xapi import XAPI
 from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.arrival import ArrivingImages
@@ -168,7 +168,7 @@ OPTIONS = {
     "path": {"type": "path"},
     "offset": {"type": "int", "default": 0},
     "length": {"type": "int", "default": 0},
-    "format": {"type": "str", "choices": [*FORMATS, "xva"], "default": "raw"},
+    "format": {"type": "str", "choices": [*FORMATS, "xva", SPLIT_VMDK], "default": "raw"},
     "pieces": {"type": "list", "elements": "dict", "options": PIECE},
     "data": {"type": "int"},
     "host": {"type": "str"},

@@ -12,7 +12,7 @@ from typing import Annotated
 import typer
 
 from cairn import __version__
-from cairn.cli import alerts, changes, images, login, network, node, trash, verbs, vm
+from cairn.cli import alerts, changes, images, login, network, node, trash, verbs, vm, vmware
 from cairn.cli.bootstrap import bootstrap
 from cairn.cli.command import explain
 from cairn.cli.config import connect
@@ -39,6 +39,7 @@ def build(words: list[str]) -> typer.Typer:
     app.command()(bootstrap)
     login.add_to(app)
     app.add_typer(vm.app, name="vm")
+    app.add_typer(vmware.app, name="vmware")
     app.add_typer(images.app, name="image")
     app.add_typer(trash.app, name="trash")
     app.add_typer(node.app, name="node")

@@ -33,7 +33,7 @@ def add_to(app: typer.Typer) -> None:
     app.add_typer(users, name="user")
 
 
-def _secret(question: str, *, twice: bool = False) -> str:
+def secret(question: str, *, twice: bool = False) -> str:
     """Ask without showing the answer. A script pipes in one line for each question."""
     if sys.stdin.isatty():
         return str(typer.prompt(question, hide_input=True, confirmation_prompt=twice, err=True))
@@ -43,7 +43,7 @@ def _secret(question: str, *, twice: bool = False) -> str:
 
 
 def _given(role: Role | None, vms: list[str] | None, keys: list[str] | None, password: bool | None) -> dict[str, Any]:
-    typed = _secret("New password", twice=True) if password else None if password is None else ""
+    typed = secret("New password", twice=True) if password else None if password is None else ""
     found = {
         "role": role,
         "vms": vms or None,
@@ -88,7 +88,7 @@ def reset_factor(name: Name) -> None:
 
 def change_password() -> None:
     """Change your password. All your other logins and tokens end."""
-    connect().change_password(_secret("Password"), _secret("New password", twice=True))
+    connect().change_password(secret("Password"), secret("New password", twice=True))
 
 
 @command(tokens, "create")
@@ -107,7 +107,7 @@ def revoke(token: Annotated[str, typer.Argument(metavar="ID")]) -> None:
 def add_factor() -> str:
     """Set up a second factor, and print the recovery codes."""
     cairn = connect()
-    offer = cairn.offer_factor(_secret("Password"))
+    offer = cairn.offer_factor(secret("Password"))
     say(f"Give your app this key:\n\n  {offer.secret}\n")
     codes = cairn.confirm_factor(typer.prompt("The code that it shows", err=True))
     say("Each of these works once instead of a code. They are not shown again.")
@@ -117,4 +117,4 @@ def add_factor() -> str:
 @command(factor, "remove")
 def remove_factor() -> None:
     """Turn off your second factor."""
-    connect().remove_factor(_secret("Code"))
+    connect().remove_factor(secret("Code"))

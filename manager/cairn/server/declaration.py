@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     from cairn.server.manager import Manager
 
 RUNS = 500  # among which the one is that has made the VM
+BATCH = "import_vmware"  # It also fails if only some of its VMs are left behind.
 # Options of a domain that mean the same as the variables vm_NAME, and as the options of vm_disks and vm_nics.
 SAME = (
     *("vcpus", "memory", "firmware", "secure_boot", "tpm", "hyperv", "clock", "vnc", "guest_agent", "watchdog", "rng"),
@@ -70,7 +71,7 @@ def declare(parts: Manager, name: str, user: User) -> tuple[Change, list[str]]:
 
 def hosts_of(run: Run) -> dict[str, dict[str, Any]]:
     """Return the VMs with their variables that a run has made and asks to be added to the inventory."""
-    if run.state != RunState.DONE or run.check or run.change:
+    if (run.state != RunState.DONE and run.verb != BATCH) or run.check or run.change:
         return {}
     _before, found, lines = run.table.partition("\nvms:\n")
     try:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read a machine that another system has exported: an OVA, an OVF beside its disks, an XVA, or a disk image.
+"""Read a machine that another system has exported: an OVA, an OVF beside its disks, an XVA, a .vmx, or a disk.
 
 Nothing is written. A disk is a part of a file, which QEMU can read where it is, unless it is compressed or split.
 
@@ -37,6 +37,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.image.parts import (
 )
 from ansible_collections.cairn.hci.plugins.module_utils.image.truncation import refuse_missing_end
 from ansible_collections.cairn.hci.plugins.module_utils.image.vhdx import vhdx_size
+from ansible_collections.cairn.hci.plugins.module_utils.image.vmx import read_vmx
 from ansible_collections.cairn.hci.plugins.module_utils.image.xva import is_xva, read_xva
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
@@ -180,6 +181,8 @@ def read_file(path: str, wanted: str, name: str, verify: bool) -> Object:
         return read_ovf(parts[only_description(parts)].path, name, verify)
     if path.lower().endswith(".ovf"):
         return read_ovf(path, name, verify)
+    if path.lower().endswith(".vmx"):
+        return read_vmx(path)
     if is_xva(path):
         return read_xva(path, name, verify)
     whole = Part(path, 0, os.path.getsize(path))

@@ -59,7 +59,7 @@ OTHERS = [
 SETTINGS = [
     (
         rb"(?im)^(?:config|virtualhw)\.version *=",
-        "VMware; export the VM as OVA with ovftool, or use its disk, the .vmdk file",
+        "VMware; import it as a .vmx file beside its disks, or export the VM as OVA with ovftool",
     ),
     (rb"(?m)^<VirtualBox\s", "VirtualBox; export the VM as OVA, or use its disk, the .vdi file"),
     (rb"(?m)^<domain\s+type=", "libvirt; import the VM from libvirt://root@HOST/NAME, or use its disk"),
@@ -70,6 +70,8 @@ SETTINGS = [
 ]
 # The formats by QEMU's names.
 FORMATS = ("raw", "qcow2", "vmdk", "vdi", "vpc", "vhdx")
+# A disk of VMware in several sparse files.
+SPLIT_VMDK = "split_vmdk"
 
 
 def inspect(head: bytes, length: int, wanted: str = "auto") -> tuple[str, int]:

@@ -25,9 +25,10 @@ from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import start
 from ansible_collections.cairn.hci.plugins.module_utils.config_file import write_atomically
-from ansible_collections.cairn.hci.plugins.module_utils.image.format import in_sectors
+from ansible_collections.cairn.hci.plugins.module_utils.image.format import SECTOR, SPLIT_VMDK, in_sectors
 from ansible_collections.cairn.hci.plugins.module_utils.image.qcow2 import CLUSTER, Chunks, Qcow2
 from ansible_collections.cairn.hci.plugins.module_utils.image.source import qemu_img, whole_size
+from ansible_collections.cairn.hci.plugins.module_utils.image.vmx import sparse_size
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 SETTINGS, READY = "settings.json", "ready.json"
@@ -64,8 +65,23 @@ def unpacked_file(folder: Path, name: str) -> Path:
     return folder / f"{name}.unpacked"
 
 
+def split_device(folder: Path, name: str, disk: Object) -> Object:
+    """Return a disk in several sparse files, by a descriptor of ours: that of the old machine could name any file."""
+    lines = ["# Disk DescriptorFile", "version=1", "CID=fffffffe", "parentCID=ffffffff"]
+    lines.append('createType="twoGbMaxExtentSparse"')
+    for number, piece in enumerate(disk["pieces"]):
+        (link := folder / f"{name}.extent{number}").unlink(missing_ok=True)
+        link.symlink_to(piece["path"])
+        with open(link, "rb") as file:
+            lines.append(f'RW {sparse_size(file.read(SECTOR)) // SECTOR} SPARSE "{link.name}"')
+    (descriptor := folder / f"{name}.descriptor").write_text("\n".join([*lines, ""]))
+    return {"driver": "vmdk", "file": {"driver": "file", "filename": str(descriptor)}, "read-only": True}
+
+
 def daemon_device(folder: Path, name: str, disk: Object) -> Object:
     """Return a disk for QEMU's daemon. That takes the option of VHD only in the name of a backing file."""
+    if disk.get("format") == SPLIT_VMDK:
+        return split_device(folder, name, disk)
     if disk.get("pieces"):
         disk = disk | {"path": str(unpacked_file(folder, name)), "offset": 0}
     device = block_device(disk)
@@ -194,20 +210,25 @@ class DiskServer(ThreadingHTTPServer):
         self.disks = disks
 
 
+def listening(folder: Path, settings: Object, views: dict[str, Qcow2]) -> DiskServer:
+    """Return the server of these disks, and say that it is ready."""
+    files = {f"/{settings['word']}/{name}": view for name, view in views.items()}
+    server = DiskServer(settings["address"], settings["port"], files)
+    # After a restart, the images still know this address.
+    settings["port"] = server.server_address[1]
+    write_atomically(folder / SETTINGS, json.dumps(settings).encode())
+    sizes = {name: {"size": view.chunks.size, "data": view.chunks.data()} for name, view in views.items()}
+    write_atomically(folder / READY, json.dumps({"port": settings["port"], "disks": sizes}).encode())
+    server.timeout = 1
+    return server
+
+
 def main() -> None:
     """Serve until systemd stops the unit; end if QEMU's daemon does, so that systemd starts both again."""
     folder = Path(sys.argv[1])
     settings = json.loads((folder / SETTINGS).read_text())
     daemon = show_disks(folder, settings["disks"])
-    views = {name: open_view(folder / name) for name in settings["disks"]}
-    files = {f"/{settings['word']}/{name}": view for name, view in views.items()}
-    with DiskServer(settings["address"], settings["port"], files) as server:
-        # After a restart, the images still know this address.
-        settings["port"] = server.server_address[1]
-        write_atomically(folder / SETTINGS, json.dumps(settings).encode())
-        sizes = {name: {"size": view.chunks.size, "data": view.chunks.data()} for name, view in views.items()}
-        write_atomically(folder / READY, json.dumps({"port": settings["port"], "disks": sizes}).encode())
-        server.timeout = 1
+    with listening(folder, settings, {name: open_view(folder / name) for name in settings["disks"]}) as server:
         while daemon.poll() is None:
             server.handle_request()
     raise SystemExit(1)

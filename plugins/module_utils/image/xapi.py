@@ -60,15 +60,15 @@ class Refused(ResourceError):
         super().__init__(text)
 
 
-def digits_of(fingerprint: str) -> str:
+def digits_of(fingerprint: str, show: str = SHOW_FINGERPRINT) -> str:
     """Return a fingerprint as openssl or a browser shows it, in plain digits. Raise ResourceError for other texts."""
     digits = re.sub(r"[\s:]", "", fingerprint.lower().rpartition("=")[2]).removeprefix("sha256")
     if fingerprint and not re.fullmatch(r"[0-9a-f]{64}", digits):
-        raise ResourceError(f"fingerprint: {fingerprint!r} is not one of SHA-256; '{SHOW_FINGERPRINT}' shows it.")
+        raise ResourceError(f"fingerprint: {fingerprint!r} is not one of SHA-256; '{show}' shows it.")
     return digits
 
 
-def connect(host: str, port: int, fingerprint: str) -> HTTPSConnection:
+def connect(host: str, port: int, fingerprint: str, show: str = SHOW_FINGERPRINT) -> HTTPSConnection:
     """Return a connection to a host that has this fingerprint, or without one a certificate that this node trusts."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT) if fingerprint else ssl.create_default_context()
     if fingerprint:
@@ -80,7 +80,7 @@ def connect(host: str, port: int, fingerprint: str) -> HTTPSConnection:
         connection.connect()
     except ssl.SSLCertVerificationError as error:
         raise ResourceError(
-            f"The certificate of {host} is not trusted ({error.verify_message}); run '{SHOW_FINGERPRINT}' there, and "
+            f"The certificate of {host} is not trusted ({error.verify_message}); run '{show}' there, and "
             "give its digits with -e fingerprint=..."
         ) from error
     except (OSError, UnicodeError) as error:
@@ -92,7 +92,7 @@ def connect(host: str, port: int, fingerprint: str) -> HTTPSConnection:
         connection.close()
         raise ResourceError(
             f"The certificate of {host} has the fingerprint {found}, not {fingerprint}; compare it with what "
-            f"'{SHOW_FINGERPRINT}' shows there."
+            f"'{show}' shows there."
         )
     return connection
 

@@ -43,5 +43,8 @@ class Filling(Protocol):
     def finish(self, name: str) -> None:
         """Copy what is still missing, if anything is. Any node can, and continues where another one has stopped."""
 
+    def free_zeros(self, name: str) -> None:
+        """Free the room of the zeros in a complete volume, also while a VM runs on it."""
+
     def abandon(self, name: str) -> None:
         """Delete a volume without snapshots, whether it is complete or not."""

@@ -25,6 +25,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import (
     wait,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.image import packed, serve
+from ansible_collections.cairn.hci.plugins.module_utils.image.format import SPLIT_VMDK
 from ansible_collections.cairn.hci.plugins.module_utils.pools.copying import fill, measure
 from ansible_collections.cairn.hci.plugins.module_utils.pools.filling import Filled
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import path_of
@@ -73,6 +74,8 @@ class ArrivingImages(StorageResource):
     """The disks of one machine."""
 
     plural = "disks"
+    # The module of the server, and the file with what it needs to reach another host.
+    program, secret = serve.__name__, "keys.psk"
 
     def __init__(self, params: Object) -> None:
         """Keep the parameters."""
@@ -205,7 +208,7 @@ class ArrivingImages(StorageResource):
         }
         (self.folder / serve.SETTINGS).write_text(json.dumps(settings))
         if key := self.key_file():
-            (self.folder / "keys.psk").write_text(key)
+            (self.folder / self.secret).write_text(key)
         self.unpack()
         self.start()
 
@@ -213,7 +216,7 @@ class ArrivingImages(StorageResource):
         """Write the disks that QEMU can't read where they are into the server's folder."""
         try:
             for item in self.wanted:
-                if item.get("pieces"):
+                if item.get("pieces") and item["format"] != SPLIT_VMDK:
                     packed.unpack(item, serve.unpacked_file(self.folder, item["name"]))
         except ResourceError:
             self.hide()
@@ -239,7 +242,7 @@ class ArrivingImages(StorageResource):
         if not unit_state(self.unit)["running"] or not (self.folder / serve.READY).exists():
             return False
         shown = json.loads((self.folder / serve.SETTINGS).read_text())["disks"]
-        keys = self.folder / "keys.psk"
+        keys = self.folder / self.secret
         if (keys.read_text() if keys.exists() else "") != self.key_file():
             return False
         if any(shown.get(name) != source for name, source in self.sources().items()):
@@ -251,7 +254,7 @@ class ArrivingImages(StorageResource):
         code = Path(code_place())
         if code.is_file():
             code = Path(shutil.copy(code, self.folder / "code.zip"))
-        (self.folder / "start.py").write_text(START.format(code=str(code), module=serve.__name__))
+        (self.folder / "start.py").write_text(START.format(code=str(code), module=self.program))
         self.file.write_text(UNIT.format(machine=self.params["machine"], folder=self.folder))
         run("systemctl", "daemon-reload")
         start_unit(self.unit)
@@ -283,11 +286,11 @@ class ArrivingImages(StorageResource):
             self.hide()
             raise
 
-    def create_linked(self, wanted: Object, port: int) -> None:
+    def create_linked(self, wanted: Object, port: int, notes: dict[str, str] | None = None) -> None:
         """Create an image that gets its data from the server."""
         settings = json.loads((self.folder / serve.SETTINGS).read_text())
         url = f"http://{in_brackets(settings['address'])}:{port}/{settings['word']}/{wanted['name']}"
-        self.storage[wanted["pool"]].filling.begin(wanted["name"], url, {SOURCE: source_name(wanted)})
+        self.storage[wanted["pool"]].filling.begin(wanted["name"], url, (notes or {}) | {SOURCE: source_name(wanted)})
 
     def copy(self, wanted: Object) -> None:
         """Copy what Ceph hasn't fetched yet; then the image no longer needs its source."""

@@ -61,7 +61,7 @@ class XvaCopy:
         disks = list(self.disks.values())
         with ExitStack() as stack, ExitStack() as opened:
             images = {uuid: self.begin(disk, stack, opened) for uuid, disk in self.disks.items()}
-            with closing(read_blocks(disks, xapi)) as blocks:
+            with closing(self.blocks(xapi)) as blocks:
                 write_all(self.writes(blocks, images))
             for image in images.values():
                 image.flush()
@@ -70,6 +70,10 @@ class XvaCopy:
                 opened.close()
             for disk in disks:
                 self.storage[disk["pool"]].rename(disk["name"] + UNFINISHED, disk["name"])
+
+    def blocks(self, xapi: Object | None) -> Generator[Block, None, None]:
+        """Yield the data of all disks."""
+        return read_blocks(list(self.disks.values()), xapi)
 
     def begin(self, disk: Object, stack: ExitStack, opened: ExitStack) -> Volume:
         """Return a new, open image, in place of what an interrupted run has left."""

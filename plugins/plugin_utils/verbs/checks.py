@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs import cluster, nodes, osds, start, vms
+from ansible_collections.cairn.hci.plugins.plugin_utils.verbs import cluster, nodes, osds, start, vms, vmware
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
 
 CHECKS: dict[str, Callable[[Run], Object | None]] = {
@@ -62,6 +62,13 @@ CHECKS: dict[str, Callable[[Run], Object | None]] = {
     "import_from_host": vms.import_from_host,
     "import_from_pool": vms.import_from_pool,
     "import_again": vms.import_again,
+    "list_vmware": vmware.list_vmware,
+    "import_vmware": vmware.import_vmware,
+    "vmware_list": vmware.vmware_list,
+    "vmware_choose": vmware.vmware_choose,
+    "vmware_share": vmware.vmware_share,
+    "vmware_ready": vmware.vmware_ready,
+    "vmware_end": vmware.vmware_end,
 }
 
 

@@ -25,6 +25,7 @@ base_required_packages:
   - swtpm-tools
   # vm
   - python3-pycdlib
+  - python3-pyvmomi
   - python3-yaml
 
 # The packages that a storage VM needs.

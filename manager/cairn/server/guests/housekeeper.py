@@ -12,6 +12,7 @@ from cairn.models import UNDER_WAY, Role, Run, RunState, Upload, UploadState
 from cairn.server.background import Background
 from cairn.server.declaration import declare
 from cairn.server.guests import images, imports
+from cairn.server.guests.batches import Batches
 from cairn.server.guests.removed import RemovedImages
 
 if TYPE_CHECKING:
@@ -43,6 +44,7 @@ class Housekeeper(Background):
     def __init__(self, parts: Manager) -> None:
         self.parts = parts
         self.removed = RemovedImages(parts)
+        self.batches = Batches(parts)
 
     async def _work(self) -> None:
         while True:
@@ -61,6 +63,7 @@ class Housekeeper(Background):
             if upload.state != UploadState.ARRIVING and not damaged and self._is_over(upload):
                 self.parts.uploads.remove(upload.id)
         self.removed.look()
+        self.batches.look()
 
     def _is_over(self, upload: Upload) -> bool:
         runs = imports.runs_of(self.parts, upload)

@@ -13,6 +13,7 @@ import re
 from collections.abc import Mapping
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import read_omap
+from ansible_collections.cairn.hci.plugins.module_utils.image.format import GRAIN
 from ansible_collections.cairn.hci.plugins.module_utils.pools.filling import Filled
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import (
     METADATA,
@@ -94,6 +95,11 @@ class CephFilling:
                 if state != EXECUTED:
                     api.migration_execute(ioctx, name)
                 api.migration_commit(ioctx, name)
+
+    def free_zeros(self, name: str) -> None:
+        """Sparsify the image. The OSDs do that, object by object."""
+        with self.pools.explained(f"{self.pool}/{name}"), self.pools.rbd.Image(self.pools[self.pool], name) as image:
+            image.sparsify(GRAIN)
 
     def abandon(self, name: str) -> None:
         """Abort the import, or remove the image."""

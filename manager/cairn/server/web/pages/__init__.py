@@ -29,6 +29,7 @@ from cairn.server.web.pages import (
     vm,
     vmform,
     vmlist,
+    vmware,
 )
 
 routers = [
@@ -46,6 +47,7 @@ routers = [
         newvm,
         images,
         imports,
+        vmware,
         vm,
         vmform,
         undeclared,

@@ -20,8 +20,11 @@ from cairn.server.web.view import Look, View
 SUBJECTS = {"node": "One node", "disk": "Disks", "cluster": "The whole cluster", "vm": "VMs"}
 KINDS = {"bool": "bool", "integer": "integer", "choice": "choice", "node": "choice", "vm": "choice", "secret": "secret"}
 # A VM's page has buttons for power and name. Clones and restored VMs are new VMs, which belong into the inventory.
-# The page of the storage has the trash.
-BETTER = ("power", "clone", "restore", "rename", "trash", "move_to_trash", "restore_from_trash", "delete_from_trash")
+# The page of the storage has the trash, and that of imports leads to vCenter.
+BETTER = (
+    *("power", "clone", "restore", "rename", "trash", "move_to_trash", "restore_from_trash", "delete_from_trash"),
+    *("list_vmware", "import_vmware"),
+)
 router = APIRouter()
 
 

@@ -1,0 +1,59 @@
+"""Adds the VMs that an import from vCenter or ESXi has started to the inventory, in one change."""
+
+from __future__ import annotations
+
+import logging
+from contextlib import suppress
+from datetime import UTC, datetime, timedelta
+from typing import TYPE_CHECKING
+
+from cairn.errors import Conflict, Missing, Refused
+from cairn.models import Role, Run
+from cairn.server.declaration import BATCH, declaration, hosts_of
+from cairn.words import count
+
+if TYPE_CHECKING:
+    from cairn.server.manager import Manager
+
+log = logging.getLogger(__name__)
+RUNS = 50  # among which a batch is that has just ended; later, the pages of its VMs have the button
+PATIENCE = timedelta(hours=1)  # for a VM that no node reports
+
+
+class Batches:
+    """The housekeeper's work on them."""
+
+    def __init__(self, parts: Manager) -> None:
+        self.parts = parts
+        self.done: set[str] = set()
+
+    def look(self) -> None:
+        """Look at each batch that has ended."""
+        for run in self.parts.runs.list(limit=RUNS):
+            recent = run.ended is not None and run.ended + PATIENCE > datetime.now(UTC)
+            if run.verb == BATCH and recent and run.id not in self.done and self._adopt(run):
+                self.done.add(run.id)
+
+    def _adopt(self, run: Run) -> bool:
+        """Declare its VMs, as its author. Return False if it is too early for some."""
+        user, found, complete = self.parts.users.named(run.author), [], True
+        if not user or not self.parts.users.may(user, Role.CHANGE):
+            return True
+        for name in hosts_of(run):
+            try:
+                with suppress(Conflict):  # The inventory has it.
+                    found.append(declaration(self.parts, name))
+            except Missing:
+                complete = False
+            except Refused as error:
+                log.warning("%s is not added to the inventory: %s", name, error)
+        # One with remarks may change, so somebody must look at it.
+        if not (edits := [one.edit for one in found if not one.remarks]):
+            return complete
+        try:
+            change = self.parts.changes.propose(edits, user, f"{count(len(edits), 'VM')}: added to the inventory")
+            self.parts.changes.apply(change.id, user)
+        except Refused as error:
+            log.warning("The VMs of the run %s are not added to the inventory: %s", run.id, error)
+            return True
+        return complete
