@@ -18,7 +18,7 @@ UNIT_TESTS = $(PYTEST) --numprocesses=$$(($$(nproc) + 1)) --maxprocesses=8 --dis
 # Prints and records the minutes of a part of a suite.
 PART := python docs/results.py part
 LAB_TESTS = pytest -vv --durations=0 --durations-min=5 --junitxml=build/results/$(or $(SUITE),$@)/$@.xml
-SUITES := $(addprefix test-,evening outages migrations partial random field selftest edits operations reinstall interrupted joining removal disks \
+SUITES := $(addprefix test-,evening outages migrations partial random field selftest edits operations reinstall interrupted joining removal disks vmware \
   backup mirror networks manager day brought adoption ceph-ansible bootstrap resumed installer fourth release night services rooms second-year pools)
 # Ansible without the work that each run would repeat.
 QUICK := env PATH="$(CURDIR)/build/quick:$$PATH"
@@ -30,7 +30,8 @@ GET_PIP := $(patsubst %,~/.ansible/test/cache/get_pip_%.py,24_2 25_2)
 ARTIFACT := build/sanity/ansible_collections/cairn/hci
 NEWEST := build/newest
 CONSOLE := build/console
-APART := backup balance boot failover growth manager networks nfs planning repository restore scheduler storage
+VCENTER := build/vcenter/vcenter
+APART := backup balance boot failover growth manager networks nfs planning repository restore scheduler storage vmware
 INSTALLER_KEYS ?= $(wildcard ~/.ssh/id_*.pub)
 OURS := $(wildcard benchmarks docs installer lab manager tests/changed.py)
 export VIRTUAL_ENV := $(CURDIR)/$(VENV)
@@ -120,7 +121,7 @@ types: venv ## run mypy
 	mypy roles
 
 # The unit tests use Pacemaker's scheduler (offline), OVN's database, qemu-img, the errors and signatures of Ceph's bindings, and the handbook's examples.
-TOOLS := /usr/sbin/crm_simulate /usr/bin/curl /usr/bin/jq /usr/bin/kdig /usr/sbin/knotd /usr/sbin/nft /usr/bin/prometheus-alertmanager /usr/bin/promtool /usr/bin/qemu-img /usr/bin/restic $(patsubst %,/var/lib/dpkg/info/%.list,iproute2 ovn-central python3-apt python3-openvswitch python3-rbd)
+TOOLS := /usr/sbin/crm_simulate /usr/bin/curl /usr/bin/jq /usr/bin/kdig /usr/sbin/knotd /usr/sbin/nft /usr/bin/prometheus-alertmanager /usr/bin/promtool /usr/bin/qemu-img /usr/bin/restic $(patsubst %,/var/lib/dpkg/info/%.list,iproute2 ovn-central python3-apt python3-openvswitch python3-pyvmomi python3-rbd)
 
 units: venv $(TOOLS) ## run the unit tests, on all cores
 	$(UNIT_TESTS)
@@ -136,7 +137,7 @@ $(TOOLS) &:
 	$(APT) update
 	[ -e /usr/bin/prometheus ] || ! command -v systemctl || $(SUDO) env SYSTEMD_OFFLINE=1 systemctl mask prometheus prometheus-alertmanager
 	[ -e /usr/bin/ovn-northd ] || ! command -v systemctl || $(SUDO) env SYSTEMD_OFFLINE=1 systemctl mask ovn-central ovn-northd ovn-ovsdb-server-{n,s}b
-	$(APT) install --no-install-recommends curl iproute2 jq knot knot-dnsutils nftables ovn-central pacemaker-cli-utils prometheus prometheus-alertmanager qemu-utils restic python3-apt python3-openvswitch python3-rados python3-rbd
+	$(APT) install --no-install-recommends curl iproute2 jq knot knot-dnsutils nftables ovn-central pacemaker-cli-utils prometheus prometheus-alertmanager qemu-utils restic python3-apt python3-openvswitch python3-pyvmomi python3-rados python3-rbd
 
 # test_alert_delivery.py unpacks Debian 13's Alertmanager and ntfy by itself.
 test-servers: venv $(TOOLS) build/certbot/.stamp ## test LDAP, ACME, alerts and a large upload against real servers on this machine; as root
@@ -162,6 +163,12 @@ $(CONSOLE)/.stamp: tests/console/packages.py | venv $(TOOLS)
 	PYTHONPATH=lab python $< $(CONSOLE)
 	uv pip install -q --no-deps --target $(CONSOLE)/axe axe-playwright-python==0.1.8
 	touch $@
+
+vcenter: venv $(TOOLS) $(VCENTER) ## test the import from VMware against govmomi's simulator, without a lab
+	$(PYTEST) tests/vcenter
+
+$(VCENTER): tests/vcenter/main.go tests/vcenter/build.py | venv $(TOOLS)
+	PYTHONPATH=lab:. python tests/vcenter/build.py $@
 
 # ansible-test only works in a git repository below ansible_collections, so it tests the unpacked artifact. It would download
 # get_pip.py if it weren't in its cache; Python's ensurepip does the same offline.
@@ -249,6 +256,7 @@ test-interrupted: venv ## test first runs of site.yml that are killed
 test-joining: venv ## test servers that are added, and that differ
 test-removal: venv ## test servers that are removed and replaced
 test-disks: venv ## test snapshots, clones, imports and disks that move
+test-vmware: venv vcenter ## test the import of 20 VMs from a simulated vCenter
 test-backup: venv ## test backups and restores, with lost nodes and full disks
 test-pools: venv ## test local disks, NFS and a SAN, on User Mode Linux
 test-mirror: venv ## test a second cluster
@@ -295,7 +303,7 @@ test-years: venv $(TOOLS) /usr/bin/hbal ## run test-release, test-night, test-se
 test-faults test-acceptance test-nodes test-data test-years:
 	$(if $(ONLY),$(LAB_TESTS) $(SELECTED) $(call folders,$(PARTS) $(ALSO)),$(RECORDED) $(MAKE) --jobs=1 $(PARTS))
 
-test-long: venv $(CONSOLE)/.stamp ## run what is long by nature: long outages, 200 VMs, 100 nodes, Debian 12 to 13
+test-long: venv $(CONSOLE)/.stamp $(VCENTER) ## run what is long by nature: long outages, 200 VMs, 100 nodes, Debian 12 to 13
 	$(RECORDED) $(LAB_TESTS) -m long --only='$(ONLY)' tests/lab
 
 passthrough-smoke: venv ## test a storage VM on one emulated node; takes half an hour
@@ -341,6 +349,8 @@ bench-restore: $(TOOLS) /usr/bin/fusermount3 ## measure the instant restore from
 
 /usr/bin/fusermount3: | $(TOOLS)
 	$(APT) update && $(APT) install --no-install-recommends fuse3
+
+bench-vmware: $(VCENTER) ## measure the copy from a simulated vCenter against curl; needs no lab
 
 bench-networks: ## measure 50 isolated networks; needs the lab of test-networks
 

@@ -15,6 +15,7 @@ minutes:
   site: 2
   types: 2
   units: 10
+  vcenter: 5
   test: 15
   test-adoption: 10
   test-api: 10
@@ -84,12 +85,14 @@ minutes:
   test-services:external: 20
   test-services:services: 25
   test-vlans: 10
+  test-vmware: 40
   test-wide: 50
 
 # A target that another one includes doesn't run twice.
 includes:
   test-manager: [console, test-api]
   test-release: [last-release]
+  test-vmware: [vcenter]
   test-wide: [console, test-evening]
 
 # "make test" has these. They only run if nothing but them and the cheap ones is selected, because they are then the only proof.
@@ -137,6 +140,7 @@ first:
   - {what: the tools and Ansible's settings, run: [test-wide], paths: ["requirements{.txt,-dev.*}", ansible.cfg]}
   - {what: the releases, run: [last-release], paths: [tests/releases.yml, tests/unit/last_release.py]}
   - {what: the simulated cluster, run: [console], paths: [tests/console, tests/unit/manager/demo]}
+  - {what: the simulated vCenter, run: [vcenter], paths: [tests/vcenter]}
   - {what: tests against real servers, run: [test-servers], paths: [tests/servers]}
   - {what: benchmarks that a suite runs, run: ["test-night:planners"], paths: ["benchmarks/{balance,scheduler}.py"]}
   - what: what only unit tests check
@@ -264,6 +268,11 @@ first:
       - tests/lab/harness/repository.py
       - plugins/*/{backup,vm_backup.py,*/backups.py,agent/cairn_backup.py,vm/backup.py}
       - plugins/module_utils/pools/{changes,chunks,ceph/changes,ceph/configuration}.py
+  - what: imports from VMware
+    run: [test-vmware]
+    paths:
+      - playbooks/vm/{*_vmware.yml,foreign/read_vmware.yml}
+      - plugins/*/{vsphere*,image/vmx.py,transfer/virtio.py,transfer/vsphere.py,verbs/vmware.py}
   - what: imports from XCP-ng
     run: ["test-disks:xen"]
     paths: ["plugins/module_utils/*/{xapi*,xva*}", plugins/modules/xapi_vm.py, "playbooks/vm/foreign/*_pool.yml"]

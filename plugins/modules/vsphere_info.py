@@ -43,7 +43,7 @@ EXAMPLES = r"""
 RETURN = r"""
 machines:
   description:
-    - Each machine as M(cairn.hci.appliance_info) returns one, with its C(id), its C(folder), and whether it is C(running).
+    - Each machine as M(cairn.hci.appliance_info) returns one, with C(id), C(folder) and C(running).
     - C(refusals) has a sentence for each thing that keeps it from being imported.
   returned: success
   type: list

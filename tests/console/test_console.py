@@ -45,6 +45,7 @@ PAGES = [
     "/images",
     "/images/debian-13",
     "/import",
+    "/vmware",
     "/do",
     "/do/drain?node=node1",
     "/handbook/maintenance/drain",
@@ -234,6 +235,15 @@ def test_an_imported_vm_gets_into_the_inventory_with_one_click(console: Console)
     console.see(".drawer .progress", "Done")
     console.close()
     console.see(".settings", r"Memory\s+2 GiB")
+
+
+def test_vms_of_vcenter_are_checked_and_imported_with_one_password(console: Console) -> None:
+    console.open("/vmware")
+    for field, text in {"#source": "vmware://root@esxi1", "#url-password": "S3cret", "#machines": "web*"}.items():
+        console.fill(field, text)
+    console.press("Check", "#fields")
+    console.press("Shut down and import", "#outcome")
+    console.see(".drawer", "VMs imported from")
 
 
 def test_an_upload_becomes_an_image(console: Console, tmp_path: Path) -> None:

@@ -59,7 +59,6 @@ type State struct {
 	Expire   bool              // forget the sessions for files, once
 	Rate     float64           // bytes per second, for all connections together
 	Delay    float64           // seconds before each answer with data
-	Stall    string            // a VM whose disks don't come
 	Start    string            // start this VM, which writes to its disks
 	Stop     string            // switch this one off
 	Power    map[string]string // of each VM
@@ -262,12 +261,8 @@ func proxy(behind http.Handler) http.HandlerFunc {
 				http.Error(out, http.StatusText(status), status)
 				return
 			}
-			if owner, isDisk := owners[request.URL.Path]; isDisk {
+			if _, isDisk := owners[request.URL.Path]; isDisk {
 				time.Sleep(time.Duration(now().Delay * float64(time.Second)))
-				// The first part always comes, so that a guest boots.
-				for now().Stall == owner && !strings.HasPrefix(request.Header.Get("Range"), "bytes=0-") {
-					time.Sleep(50 * time.Millisecond)
-				}
 				out = line{out, cut}
 			}
 		} else {

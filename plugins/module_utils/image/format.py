@@ -148,6 +148,11 @@ def qcow2_size(head: bytes) -> int:
     return int(size)
 
 
+def sparse_size(head: bytes) -> int:
+    """Return how much of a disk a sparse extent of VMDK has."""
+    return int(struct.unpack_from("<Q", head, 12)[0]) * SECTOR
+
+
 def vmdk_size(head: bytes) -> int:
     """Return the size of a sparse or stream-optimized VMDK image. Raise ResourceError if it refers to other files."""
     if len(head) < SECTOR:

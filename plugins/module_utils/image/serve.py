@@ -25,10 +25,9 @@ from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import start
 from ansible_collections.cairn.hci.plugins.module_utils.config_file import write_atomically
-from ansible_collections.cairn.hci.plugins.module_utils.image.format import SECTOR, SPLIT_VMDK, in_sectors
+from ansible_collections.cairn.hci.plugins.module_utils.image.format import SECTOR, SPLIT_VMDK, in_sectors, sparse_size
 from ansible_collections.cairn.hci.plugins.module_utils.image.qcow2 import CLUSTER, Chunks, Qcow2
 from ansible_collections.cairn.hci.plugins.module_utils.image.source import qemu_img, whole_size
-from ansible_collections.cairn.hci.plugins.module_utils.image.vmx import sparse_size
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 SETTINGS, READY = "settings.json", "ready.json"

@@ -11,13 +11,18 @@ from __future__ import annotations
 import os
 import posixpath
 import re
-import struct
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 
 from ansible_collections.cairn.hci.plugins.module_utils.image import guest_hardware
-from ansible_collections.cairn.hci.plugins.module_utils.image.format import HEAD, SECTOR, SPLIT_VMDK, vmdk_size
+from ansible_collections.cairn.hci.plugins.module_utils.image.format import (
+    HEAD,
+    SECTOR,
+    SPLIT_VMDK,
+    sparse_size,
+    vmdk_size,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.image.ovf import MOST_NICS, with_colons
 from ansible_collections.cairn.hci.plugins.module_utils.image.ovf_settings import KNOWN_KEYS, OTHER_PROCESSOR
 from ansible_collections.cairn.hci.plugins.module_utils.image.ovf_xml import Fields, is_off, is_on, number, position
@@ -134,11 +139,6 @@ def extent_part(extent: Extent, folder: str, parts: dict[str, Part]) -> Part:
         raise ResourceError(f"has {extent.name!r} damaged; copy the file again")
     refuse_missing_end("vmdk", whole.read, whole.length)
     return whole
-
-
-def sparse_size(head: bytes) -> int:
-    """Return how much of a disk a sparse extent has."""
-    return int(struct.unpack_from("<Q", head, 12)[0]) * SECTOR
 
 
 def read_vmdk(name: str, parts: dict[str, Part]) -> Object:

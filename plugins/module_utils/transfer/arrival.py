@@ -36,6 +36,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.transfer.xva import XvaC
 from ansible_collections.cairn.hci.plugins.module_utils.units import in_brackets
 
 FOLDER = Path("/var/lib/cairn-import")
+UNITS = Path("/etc/systemd/system")
 # The metadata key with the source of an image, so that another one of the same name isn't taken for it.
 SOURCE = "cairn.imported_from"
 # It has to survive a restart of the node: without it, nobody can open the images.
@@ -82,7 +83,7 @@ class ArrivingImages(StorageResource):
         super().__init__(params)
         self.folder = FOLDER / params["machine"]
         self.unit = f"cairn-import-{params['machine']}.service"
-        self.file = Path("/etc/systemd/system") / self.unit
+        self.file = UNITS / self.unit
         # Where Ceph fetches each image that isn't copied yet. Whoever knows the address can read the disks.
         self.urls: dict[str, str] = {}
 

@@ -31,8 +31,8 @@ PROGRAMS = ("virt-v2v-in-place", "nbdfuse")
 LONGEST_SECONDS = 7200
 # Nothing may write to the volumes when the next run has begun.
 WITH_PARENT = ("setpriv", "--pdeathsig", "TERM")
-DISK = "<disk type='file' device='disk'><driver type='raw'/><source file='{file}'/><target dev='sd{letters}' bus='scsi'/></disk>"
-DOMAIN = "<domain type='kvm'><name>guest</name><memory>1048576</memory><vcpu>1</vcpu><os{firmware}/><devices>{disks}</devices></domain>"
+DISK = "<disk type='file' device='disk'><driver type='raw'/><source file='{}'/><target dev='sd{}' bus='scsi'/></disk>"
+DOMAIN = "<domain type='kvm'><name>guest</name><memory>1048576</memory><os{}/><devices>{}</devices></domain>"
 
 
 def check_programs() -> None:
@@ -67,8 +67,8 @@ def convert(images: Sequence[QemuImage], *, uefi: bool) -> None:
         disks = ""
         for number, image in enumerate(images):
             shown.enter_context(as_file(image, file := Path(folder, f"disk{number}")))
-            disks += DISK.format(file=file, letters="".join(chr(ord("a") + one) for one in divmod(number, 26)))
-        (domain := Path(folder, "guest.xml")).write_text(DOMAIN.format(disks=disks, firmware=" firmware='efi'" * uefi))
+            disks += DISK.format(file, "".join(chr(ord("a") + one) for one in divmod(number, 26)))
+        (domain := Path(folder, "guest.xml")).write_text(DOMAIN.format(" firmware='efi'" if uefi else "", disks))
         command = (*WITH_PARENT, "virt-v2v-in-place", "--root=first", "-i", "libvirtxml", str(domain))
         try:
             run(*command, seconds=LONGEST_SECONDS, environment={"LIBGUESTFS_BACKEND": "direct"})

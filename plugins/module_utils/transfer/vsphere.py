@@ -239,7 +239,7 @@ class Batch:
         for name, vm in list(self.vms.items()):
             try:
                 step(vm)
-            except ResourceError as error:
+            except (ResourceError, OSError) as error:
                 self.drop(name, str(error))
 
 

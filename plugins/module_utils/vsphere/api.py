@@ -65,7 +65,7 @@ class Vsphere:
             yield
         except self.vim.fault.InvalidLogin as error:
             raise ResourceError(
-                f"{self.host} refuses the login of {self.login['user']}; check the user in the source, and url_password."
+                f"{self.host} refuses the login of {self.login['user']}; check that user, and url_password."
             ) from error
         except self.vim.fault.NoPermission as error:
             raise ResourceError(

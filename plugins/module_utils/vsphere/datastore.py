@@ -97,7 +97,7 @@ class Datastores:
         """Make a request in the session, or else with the password."""
         if cookie := self.cookie:
             response, data = self.send(address, headers | {"Cookie": cookie}, most)
-            if response.status != HTTPStatus.UNAUTHORIZED:
+            if response.status not in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}:
                 return response, data
         with self.logging_in:
             if self.cookie != cookie:
@@ -114,7 +114,8 @@ class Datastores:
 
     def get(self, disk: Object, file: str, part: range | None = None) -> bytes:
         """Return a descriptor, or a part of a disk's data. Raise ResourceError for any other answer."""
-        address = f"/folder/{quote(file)}?{urlencode({'dcPath': disk['datacenter'], 'dsName': disk['datastore']}, quote_via=quote)}"
+        query = urlencode({"dcPath": disk["datacenter"], "dsName": disk["datastore"]}, quote_via=quote)
+        address = f"/folder/{quote(file)}?{query}"
         span, name = f"{part.start}-{part.stop - 1}" if part else "", f"[{disk['datastore']}] {file}"
         headers = {"Range": f"bytes={span}"} if part else {}
         response, data = self.ask(address, headers, len(part) if part else LONGEST_DESCRIPTOR)

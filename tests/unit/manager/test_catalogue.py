@@ -92,6 +92,11 @@ def test_answers(verb: str, given: dict[str, Any], found: dict[str, Any]) -> Non
             {"node": "node2", "leave_domains": True, "leave_vms": False},
             {"": "leave_vms and its old name leave_domains have different values; use only leave_vms."},
         ),
+        (
+            "list_vmware",
+            {"source": "vmware://admin@vsphere.local:secret@vcenter1", "url_password": "secret"},
+            {"source": "vCenter or ESXi: leave the password out of the URL, which all users can see."},
+        ),
         ("status", {"node": "x"}, {"node": "node is not a question of status; remove it."}),
         (
             "replace_disk",

@@ -62,7 +62,7 @@ def to_text(value: Any) -> str:
     text = str(value).strip()
     if not text.isprintable():
         raise ValueError("write it in one line")
-    if re.search(r"://[^/@]*:[^/@]*@", text):
+    if re.search(r"://[^/]*:[^/@]*@", text):
         raise ValueError("leave the password out of the URL, which all users can see")
     return text
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import io
 import json
 import os
 import pty
@@ -85,6 +86,20 @@ def test_a_file_becomes_an_image_or_a_vm(cairn: Run, tmp_path: Path, monkeypatch
     assert cairn("image", "add", upload, "--yes")[0] == 0
     assert "old_box" in cairn("image", "list")[1]
     assert cairn("image", "remove", "old_box", "--yes")[0] == cairn("image", "discard", upload)[0] == 0
+
+
+def test_vms_of_vcenter_are_checked_before_they_are_imported(cairn: Run, monkeypatch: pytest.MonkeyPatch) -> None:
+    def vmware(*words: str) -> tuple[int, str, str]:
+        monkeypatch.setattr(sys, "stdin", io.StringIO("S3cret\n"))
+        return cairn("vmware", *words, "--json")
+
+    assert json.loads(vmware("list", "root@esxi1", "folder=DC")[1])["answers"]["source"] == "vmware://root@esxi1"
+    words = ("import", "root@esxi1", "web*", "db1", "network=lan", "network=VM Network=dmz", "virtio=yes")
+    assert "netwrok is not a question" in vmware(*words, "netwrok=lan")[2]
+    assert json.loads(vmware(*words, "--check")[1])["check"]
+    run = json.loads(vmware(*words, "--yes")[1])
+    wanted = {"machines": "web*,db1", "network": "lan", "networks": '{"VM Network": "dmz"}', "virtio": True}
+    assert (run["check"], {key: run["answers"][key] for key in wanted}) == (False, wanted)
 
 
 def test_the_trash(cairn: Run) -> None:
