@@ -18,7 +18,7 @@ UNIT_TESTS = $(PYTEST) --numprocesses=$$(($$(nproc) + 1)) --maxprocesses=8 --dis
 # Prints and records the minutes of a part of a suite.
 PART := python docs/results.py part
 LAB_TESTS = pytest -vv --durations=0 --durations-min=5 --junitxml=build/results/$(or $(SUITE),$@)/$@.xml
-SUITES := $(addprefix test-,evening outages migrations partial random field selftest edits operations reinstall interrupted joining removal disks vmware \
+SUITES := $(addprefix test-,evening outages migrations partial random field selftest edits operations reinstall interrupted joining removal disks \
   backup mirror networks manager day brought adoption ceph-ansible bootstrap resumed installer fourth release night services rooms second-year pools)
 # Ansible without the work that each run would repeat.
 QUICK := env PATH="$(CURDIR)/build/quick:$$PATH"
@@ -31,6 +31,7 @@ ARTIFACT := build/sanity/ansible_collections/cairn/hci
 NEWEST := build/newest
 CONSOLE := build/console
 VCENTER := build/vcenter/vcenter
+SUITES += test-vmware
 APART := backup balance boot failover growth manager networks nfs planning repository restore scheduler storage vmware
 INSTALLER_KEYS ?= $(wildcard ~/.ssh/id_*.pub)
 OURS := $(wildcard benchmarks docs installer lab manager tests/changed.py)
@@ -121,7 +122,7 @@ types: venv ## run mypy
 	mypy roles
 
 # The unit tests use Pacemaker's scheduler (offline), OVN's database, qemu-img, the errors and signatures of Ceph's bindings, and the handbook's examples.
-TOOLS := /usr/sbin/crm_simulate /usr/bin/curl /usr/bin/jq /usr/bin/kdig /usr/sbin/knotd /usr/sbin/nft /usr/bin/prometheus-alertmanager /usr/bin/promtool /usr/bin/qemu-img /usr/bin/restic $(patsubst %,/var/lib/dpkg/info/%.list,iproute2 ovn-central python3-apt python3-openvswitch python3-pyvmomi python3-rbd)
+TOOLS := /usr/sbin/crm_simulate /usr/bin/curl /usr/bin/jq /usr/bin/kdig /usr/sbin/knotd /usr/sbin/nft /usr/bin/prometheus-alertmanager /usr/bin/promtool /usr/bin/qemu-img /usr/bin/restic $(patsubst %,/var/lib/dpkg/info/%.list,iproute2 ovn-central python3-apt python3-openvswitch python3-rbd)
 
 units: venv $(TOOLS) ## run the unit tests, on all cores
 	$(UNIT_TESTS)
@@ -137,7 +138,7 @@ $(TOOLS) &:
 	$(APT) update
 	[ -e /usr/bin/prometheus ] || ! command -v systemctl || $(SUDO) env SYSTEMD_OFFLINE=1 systemctl mask prometheus prometheus-alertmanager
 	[ -e /usr/bin/ovn-northd ] || ! command -v systemctl || $(SUDO) env SYSTEMD_OFFLINE=1 systemctl mask ovn-central ovn-northd ovn-ovsdb-server-{n,s}b
-	$(APT) install --no-install-recommends curl iproute2 jq knot knot-dnsutils nftables ovn-central pacemaker-cli-utils prometheus prometheus-alertmanager qemu-utils restic python3-apt python3-openvswitch python3-pyvmomi python3-rados python3-rbd
+	$(APT) install --no-install-recommends curl iproute2 jq knot knot-dnsutils nftables ovn-central pacemaker-cli-utils prometheus prometheus-alertmanager qemu-utils restic python3-apt python3-openvswitch python3-rados python3-rbd
 
 # test_alert_delivery.py unpacks Debian 13's Alertmanager and ntfy by itself.
 test-servers: venv $(TOOLS) build/certbot/.stamp ## test LDAP, ACME, alerts and a large upload against real servers on this machine; as root
@@ -256,7 +257,6 @@ test-interrupted: venv ## test first runs of site.yml that are killed
 test-joining: venv ## test servers that are added, and that differ
 test-removal: venv ## test servers that are removed and replaced
 test-disks: venv ## test snapshots, clones, imports and disks that move
-test-vmware: venv vcenter ## test the import of 20 VMs from a simulated vCenter
 test-backup: venv ## test backups and restores, with lost nodes and full disks
 test-pools: venv ## test local disks, NFS and a SAN, on User Mode Linux
 test-mirror: venv ## test a second cluster
@@ -266,6 +266,7 @@ test-day: venv $(CONSOLE)/.stamp ## do the 33 tasks of a working day in the cons
 test-brought: venv $(NEWEST)/.stamp $(TOOLS) ## test the installed collection on servers, an inventory and an OVA that others made
 test-adoption: venv ## test that a running Ceph with the layout of ceph-ansible is adopted
 test-ceph-ansible: venv ## test the checkout of ceph-ansible in CEPH_ANSIBLE, also on emulated nodes
+test-vmware: venv vcenter ## test the import of 20 VMs from a simulated vCenter
 test-bootstrap: venv ## test bootstrap.yml on stock servers: bad input, a lost manager
 test-resumed: venv ## test that bootstrap.yml finishes what interrupted runs have begun
 test-installer: venv ## test bootstrap.yml on machines that boot the installer by PXE; needs KVM
