@@ -19,7 +19,7 @@ from itertools import accumulate
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.image.format import HEAD, SECTOR, used_parts
+from ansible_collections.cairn.hci.plugins.module_utils.image.format import HEAD, SECTOR, SPLIT_VMDK, used_parts
 from ansible_collections.cairn.hci.plugins.module_utils.image.parts import BLOCK, Part
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
@@ -122,6 +122,11 @@ def refuse_full(folder: Path, more: int) -> None:
             f"doesn't fit into {folder}, where {human(usage.free)} are free and a tenth of the file system must "
             f"stay so; make room, or mount a larger file system at {folder.parent}"
         )
+
+
+def is_packed(disk: Object) -> bool:
+    """Whether QEMU can't read a disk where it is."""
+    return bool(disk.get("pieces")) and disk["format"] != SPLIT_VMDK
 
 
 def unpack(disk: Object, target: Path) -> None:

@@ -25,7 +25,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import (
     wait,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.image import packed, serve
-from ansible_collections.cairn.hci.plugins.module_utils.image.format import SPLIT_VMDK
 from ansible_collections.cairn.hci.plugins.module_utils.pools.copying import fill, measure
 from ansible_collections.cairn.hci.plugins.module_utils.pools.filling import Filled
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import path_of
@@ -217,7 +216,7 @@ class ArrivingImages(StorageResource):
         """Write the disks that QEMU can't read where they are into the server's folder."""
         try:
             for item in self.wanted:
-                if item.get("pieces") and item["format"] != SPLIT_VMDK:
+                if packed.is_packed(item):
                     packed.unpack(item, serve.unpacked_file(self.folder, item["name"]))
         except ResourceError:
             self.hide()
