@@ -55,7 +55,7 @@ type State struct {
 	Logins   int               // with the password, for files
 	Refused  int               // wrong ones
 	Bytes    int64             // of disks
-	Cuts     int               // the next answers with data break off
+	Cuts     int               // the next answers with more than a sector break off
 	Expire   bool              // forget the sessions for files, once
 	Rate     float64           // bytes per second, for all connections together
 	Delay    float64           // seconds before each answer with data
@@ -208,7 +208,9 @@ func admit(out http.ResponseWriter, request *http.Request) (int, bool) {
 	if isDisk && machines[owner].Runtime.PowerState != "poweredOff" {
 		return http.StatusInternalServerError, false
 	}
-	if isDisk && state.Cuts > 0 {
+	var first, last int64
+	fmt.Sscanf(request.Header.Get("Range"), "bytes=%d-%d", &first, &last)
+	if isDisk && state.Cuts > 0 && last-first >= 512 {
 		state.Cuts--
 		return 0, true
 	}

@@ -73,5 +73,5 @@ def convert(images: Sequence[QemuImage], *, uefi: bool) -> None:
         try:
             run(*command, seconds=LONGEST_SECONDS, environment={"LIBGUESTFS_BACKEND": "direct"})
         except CommandFailed as error:
-            said = " ".join(error.words.rpartition("error: ")[2].partition("If reporting bugs")[0].split())
+            said = " ".join(error.words.rpartition("error: ")[2].partition("\n\n")[0].split())
             raise ResourceError(f"virt-v2v can't convert it ({excerpt(said)}); import it without virtio.") from error
