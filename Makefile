@@ -32,7 +32,7 @@ NEWEST := build/newest
 CONSOLE := build/console
 VCENTER := build/vcenter/vcenter
 SUITES += test-vmware
-APART := backup balance boot failover growth manager networks nfs planning repository restore scheduler storage vmware
+APART := backup balance boot failover growth manager move networks nfs planning repository restore scheduler storage vmware
 INSTALLER_KEYS ?= $(wildcard ~/.ssh/id_*.pub)
 OURS := $(wildcard benchmarks docs installer lab manager tests/changed.py)
 export VIRTUAL_ENV := $(CURDIR)/$(VENV)
@@ -352,6 +352,8 @@ bench-restore: $(TOOLS) /usr/bin/fusermount3 ## measure the instant restore from
 	$(APT) update && $(APT) install --no-install-recommends fuse3
 
 bench-vmware: $(VCENTER) ## measure the copy from a simulated vCenter against curl; needs no lab
+
+bench-move: ## measure live moves of a disk; needs the lab of test-pools
 
 bench-networks: ## measure 50 isolated networks; needs the lab of test-networks
 
