@@ -115,5 +115,7 @@ action_groups:
     - vm_snapshot
     - vm_snapshot_info
     - vm_steps
+    - vsphere_import
+    - vsphere_info
     - work_info
     - xapi_vm

@@ -13,6 +13,7 @@ import pytest
 
 from tests.lab.harness import ROOT, life
 from tests.lab.harness.basics import start, wait
+from tests.lab.vmware import guest
 from tests.lab.vmware.source import LARGE, MIB
 from tests.vcenter.stand_in import PASSWORD, USER
 
@@ -74,7 +75,8 @@ class Old:
 
 @pytest.fixture
 def old(request, site, cluster):
-    debian = [("debian", "guest-debian-13.qcow2")] if request.node.get_closest_marker("long") else []
+    if debian := [("debian", "guest-for-virtio.qcow2")] if request.node.get_closest_marker("long") else []:
+        guest.build(ROOT / "build/lab" / debian[0][1])
     found = Old(cluster, next(iter(site.hosts)), ("tiny", "guest-tiny.img"), *debian)
     yield found
     found.run(f"systemctl stop {UNIT}; rm -r {FOLDER}", folder="/")
