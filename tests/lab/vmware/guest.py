@@ -11,7 +11,16 @@ import host
 import rootfs
 from guest_image import KERNEL_OPTIONS, LABEL, RELEASE
 
-PACKAGES = ["linux-image-cloud-amd64", "initramfs-tools", "grub2-common", "systemd-sysv", "udev", "login", "e2fsprogs"]
+PACKAGES = [
+    "linux-image-cloud-amd64",
+    "initramfs-tools",
+    "grub2-common",
+    "systemd-sysv",
+    "udev",
+    "login",
+    "e2fsprogs",
+    "ca-certificates",
+]
 FILES = {
     "etc/fstab": f"LABEL={LABEL} / ext4 defaults 0 0\n",
     "etc/default/grub": f'GRUB_TIMEOUT=0\nGRUB_TERMINAL=console\nGRUB_CMDLINE_LINUX="{KERNEL_OPTIONS}"\n',
