@@ -158,7 +158,7 @@ first:
   - {what: its inventory, run: [test-bootstrap, test-resumed], paths: [tests/lab/inventories/bootstrap.yml]}
   - {what: its inventory, run: [test-brought], paths: [tests/lab/inventories/brought.yml]}
   - {what: its inventory, run: [test-ceph-ansible], paths: [tests/lab/inventories/ceph_ansible.yml]}
-  - {what: its inventory, run: [test-backup, test-disks, test-mirror], paths: [tests/lab/inventories/data.yml]}
+  - {what: its inventory, run: [test-backup, test-disks, test-mirror, test-vmware], paths: [tests/lab/inventories/data.yml]}
   - {what: its inventory, run: [test-mirror], paths: ["tests/lab/inventories/{east,west}.yml"]}
   - {what: its inventory, run: [test-services], paths: ["tests/lab/inventories/{external,external-ceph,services}.yml"]}
   - {what: its inventory, run: [test-migrations, test-outages, test-partial, test-random], paths: [tests/lab/inventories/faults.yml]}

@@ -91,8 +91,8 @@ left:
   type: dict
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.module import run_function
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.vsphere import arrive
 from ansible_collections.cairn.hci.plugins.module_utils.vsphere.datastore import VSPHERE
 

@@ -1,17 +1,19 @@
-"""A node for the tests, whose pools are directories. That called `vms` fetches its volumes later, as Ceph does."""
+"""A node for the tests. Its pool `vms` fetches volumes later, as Ceph does, and `near` is a directory."""
 
 from __future__ import annotations
 
 import json
 import subprocess
 import sys
-from dataclasses import replace
+from contextlib import nullcontext
 from pathlib import Path
 from urllib.request import ProxyHandler, Request, build_opener
 
 from ansible_collections.cairn.hci.plugins.module_utils.image.qcow2 import CLUSTER, Chunks, Qcow2
+from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES, CEPH
 from ansible_collections.cairn.hci.plugins.module_utils.pools.directory.pool import DirectoryPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.filling import Filled
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, Status
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.transfer import arrival, vsphere
 
@@ -24,45 +26,68 @@ def fetch(url, at, length):
         return answer.read()
 
 
-class Filling:
-    def __init__(self, pool):
-        self.pool = pool
+class Volume:
+    def __init__(self, size, notes):
+        self.data, self.texts = bytes(size), notes
+
+    def size(self):
+        return len(self.data)
+
+    def read(self, at, length):
+        return self.data[at : at + length]
+
+    def remove_note(self, key):
+        del self.texts[key]
+
+
+class Filling(dict):
+    """A pool in memory, with its volumes by name."""
+
+    name, can, refuse_overfill = "vms", CAPABILITIES[CEPH], Pool.refuse_overfill
+    filling = property(lambda self: self)
+
+    def status(self):
+        return Status(1 << 40, 1 << 40)
+
+    def volumes(self):
+        return {name: name for name in self}
+
+    def open(self, name):
+        return nullcontext(self[name])
+
+    def notes(self, name, _identity, prefix):
+        return {key: text for key, text in self[name].texts.items() if key.startswith(prefix)}
+
+    def create(self, name, size):
+        self[name] = Volume(size, {})
 
     def address(self):
         return "127.0.0.1"
 
     def begin(self, name, url, notes):
-        self.pool.create(name, int.from_bytes(fetch(url, 24, 8), "big"))
-        with self.pool.open(name) as volume:
-            for key, text in {"url": url, **notes}.items():
-                volume.set_note(key, text)
+        assert name not in self
+        self[name] = Volume(int.from_bytes(fetch(url, 24, 8), "big"), {"url": url, **notes})
 
     def describe(self, name):
-        if name not in self.pool.volumes():
-            return None
-        with self.pool.open(name, read_only=True) as volume:
-            return Filled(volume.size(), volume.notes(), volume.note("url") or "")
+        return Filled(self[name].size(), self[name].texts, self[name].texts.get("url", "")) if name in self else None
 
     def percent(self, _name):
         return 0
 
     def finish(self, name):
-        with self.pool.open(name) as volume:
-            size, url = volume.size(), volume.note("url")
-            begin = Qcow2(Chunks(size, CLUSTER, []), bytes).data_at
-            try:
-                for at in range(0, size, CLUSTER):
-                    volume.write(at, fetch(url, begin + at, min(CLUSTER, size - at)))
-            except OSError as error:
-                raise ResourceError(f"{url} failed.") from error
-            volume.flush()
-            volume.remove_note("url")
+        size, url = self[name].size(), self[name].texts["url"]
+        begin = Qcow2(Chunks(size, CLUSTER, []), bytes).data_at
+        try:
+            self[name].data = b"".join(fetch(url, begin + at, CLUSTER) for at in range(0, size, CLUSTER))[:size]
+        except OSError as error:
+            raise ResourceError(f"{url} failed.") from error
+        self[name].remove_note("url")
 
     def free_zeros(self, _name):
         """They may stay."""
 
     def abandon(self, name):
-        self.pool.remove(name)
+        del self[name]
 
 
 class Node(dict):
@@ -72,9 +97,9 @@ class Node(dict):
         for name in ("vms", "near"):
             (folder / name).mkdir(exist_ok=True)
             self[name] = DirectoryPool(name, {"kind": "directory", "folder": str(folder / name)})
-        self["vms"].can = replace(self["vms"].can, instant_restore=instant)
+        if instant:
+            self["vms"] = Filling()
         self.folder, self.units = folder, {}
-        monkeypatch.setattr(DirectoryPool, "filling", property(Filling))
         monkeypatch.setattr(vsphere, "Storage", lambda _params: self)
         monkeypatch.setattr(vsphere, "LOCKS", folder)
         monkeypatch.setattr(arrival, "FOLDER", folder / "import")

@@ -10,6 +10,7 @@ import pytest
 from tests.unit.playbooks.conftest import play
 from tests.unit.plugins.plugin_utils.conftest import World, domain
 from tests.unit.programs import ROOT
+from tests.vcenter.node import Node
 from tests.vcenter.stand_in import PASSWORD, Vcenter, old_vm
 
 __all__ = ["play"]
@@ -84,11 +85,12 @@ def test_vms_that_do_not_fit_are_not_shut_down(run, disk):
         assert set(server()["power"].values()) == {"poweredOn"}
 
 
-def test_only_the_vms_with_disks_start(run, server, node, tmp_path):
+def test_only_the_vms_with_disks_start(run, server, tmp_path, monkeypatch):
     done = run("import", server, status=2, machines="*", shutdown_timeout=1)
     vms = defined(done)
     assert sorted(vms) == ["app-server", "app2", "web1"]
     assert "00:50:56:00:00:02" in json.dumps(vms["app2"])
+    node = Node(tmp_path, monkeypatch, instant=False)
     assert node.content("vms/app-server.disk1") == (tmp_path / "b.raw").read_bytes()
     assert "deaf: It did not shut down within 1 s" in done.words
     assert [name in done.text.partition("To keep the VMs")[2] for name in ("app2:\n", "deaf:\n")] == [True, False]

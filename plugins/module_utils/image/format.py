@@ -59,7 +59,7 @@ OTHERS = [
 SETTINGS = [
     (
         rb"(?im)^(?:config|virtualhw)\.version *=",
-        "VMware; import it as a .vmx file beside its disks, or export the VM as OVA with ovftool",
+        "VMware; export the VM as OVA with ovftool, or import it as a .vmx file beside its disks",
     ),
     (rb"(?m)^<VirtualBox\s", "VirtualBox; export the VM as OVA, or use its disk, the .vdi file"),
     (rb"(?m)^<domain\s+type=", "libvirt; import the VM from libvirt://root@HOST/NAME, or use its disk"),

@@ -50,12 +50,11 @@ def locate(source: str, nodes: Sequence[str]) -> Object:
     node, colon, path = source.partition(":")
     if colon and node in nodes and path.startswith("/"):
         return {"kind": "node", "host": node, "path": path}
-    if source.startswith("vmware://"):
-        raise ResourceError("source: playbooks/vm/import_vmware.yml imports from vCenter and ESXi.")
     if not source or "://" in source:
         raise ResourceError(
             f"source: {source!r} is not a machine; give a file such as /srv/web9.ova or {nodes[0]}:/srv/web9.ova, a "
-            "URL, libvirt://root@HOST/NAME, proxmox://root@HOST/NUMBER or xcpng://root@HOST/NAME."
+            "URL, libvirt://root@HOST/NAME, proxmox://root@HOST/NUMBER or xcpng://root@HOST/NAME. For vCenter and ESXi, "
+            "run playbooks/vm/import_vmware.yml."
         )
     return {"kind": "controller", "host": None, "path": os.path.abspath(os.path.expanduser(source))}
 
