@@ -48,7 +48,8 @@ def check_programs() -> None:
 def as_file(image: QemuImage, file: Path) -> Iterator[None]:
     """Show a volume as a file, which is all that virt-v2v can open without a port that everybody reaches."""
     file.touch()
-    ready, server = file.with_suffix(".pid"), ("qemu-nbd", "--discard=unmap", *image.options, "-f", image.format)
+    # virt-v2v trims the file systems, and Ceph would fetch all that is trimmed before it drops it.
+    ready, server = file.with_suffix(".pid"), ("qemu-nbd", "--discard=ignore", *image.options, "-f", image.format)
     command = (*WITH_PARENT, "nbdfuse", "-P", str(ready), str(file), "--socket-activation", *server, image.file)
     with start(*command, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as process:
         try:

@@ -53,8 +53,8 @@ def locate(source: str, nodes: Sequence[str]) -> Object:
     if not source or "://" in source:
         raise ResourceError(
             f"source: {source!r} is not a machine; give a file such as /srv/web9.ova or {nodes[0]}:/srv/web9.ova, a "
-            "URL, libvirt://root@HOST/NAME, proxmox://root@HOST/NUMBER or xcpng://root@HOST/NAME. For vCenter and ESXi, "
-            "run playbooks/vm/import_vmware.yml."
+            "URL, libvirt://root@HOST/NAME, proxmox://root@HOST/NUMBER or xcpng://root@HOST/NAME. For vCenter and "
+            "ESXi, run playbooks/vm/import_vmware.yml."
         )
     return {"kind": "controller", "host": None, "path": os.path.abspath(os.path.expanduser(source))}
 
