@@ -58,7 +58,12 @@
       cairn.hci.ceph_host:
         hosts: "{{ node_names | cairn.hci.named }}"
       # Check mode has not removed the OSDs.
-      when: not ansible_check_mode and ansible_facts.cairn_node.ceph.external is none
+      when: not ansible_check_mode and ansible_facts.cairn_node.has_ceph and ansible_facts.cairn_node.ceph.external is none
+
+    - name: Remove the node from etcd
+      cairn.hci.etcd_member:
+        members: "{{ node_names | cairn.hci.named({'state': 'absent'}) }}"
+      when: not ansible_facts.cairn_node.has_ceph
 
     - name: Remove the node's certificate
       cairn.hci.tls_certificate:
@@ -107,10 +112,14 @@
   roles:
     - cairn.hci.base
     - cairn.hci.network
-    - cairn.hci.ceph
-    - cairn.hci.libvirt
-    - cairn.hci.ovn
-    - {role: cairn.hci.ha, when: cairn_plan.ha is not none}
+  # Not among the roles: Ansible evaluates delegate_to even in a task that it skips.
+  tasks:
+    - name: Run the other roles that know the nodes
+      ansible.builtin.include_role:
+        name: cairn.hci.{{ node_role }}
+        rolespec_validate: false # The role preflight has checked the variables.
+      loop: "{{ ['etcd' if cairn_plan.ceph is none else 'ceph', 'libvirt', 'ovn', 'pools'] + ([] if cairn_plan.ha is none else ['ha']) }}"
+      loop_control: {loop_var: node_role}
 
 - name: Remove the node from Pacemaker
   hosts: "{{ query('cairn.hci.decided', '_removal.speaker') }}"

@@ -55,6 +55,7 @@ minutes:
   test-manager:manager: 50
   test-migrations: 40
   test-mirror: 30
+  test-mirrored: 180
   test-networks: 80
   test-networks:connections: 25
   test-networks:pools: 15
@@ -114,6 +115,7 @@ also:
       - plugins/plugin_utils/{common/renamed,planning/inherited,runs/programs}.py
       - plugins/{action/recovery,plugin_utils/bootstrap/inventory_folder}.py
       - plugins/module_utils/{backup/{job,manifests,restic},mirror/{guard,record,vm},restore/repository,snapshot/{records,take}}.py
+      - plugins/module_utils/pools/{mirrored,stored}/table.py
 
 # Only the first row that has a file counts, so narrow rows stand before wide ones. Name the one suite that proves the code best.
 # After these rows, tests/lab/NAME and molecule/NAME select test-NAME.
@@ -142,7 +144,7 @@ first:
   - {what: the simulated cluster, run: [console], paths: [tests/console, tests/unit/manager/demo]}
   - {what: the simulated vCenter, run: [vcenter], paths: [tests/vcenter]}
   - {what: tests against real servers, run: [test-servers], paths: [tests/servers]}
-  - {what: benchmarks that a suite runs, run: ["test-night:planners"], paths: ["benchmarks/{balance,scheduler}.py"]}
+  - {what: benchmarks that a suite runs, run: ["test-night:planners"], paths: ["benchmarks/{balance,_pairs,scheduler}.py"]}
   - what: what only unit tests check
     run: [lint, types, units]
     paths: [tests/unit, "tests/changed.*", benchmarks, inventories/example, playbooks/awx.yml, "plugins/*/{read/awx_project,job_templates}.*"]
@@ -171,6 +173,8 @@ first:
   - {what: its inventory, run: [test-joining, test-removal], paths: [tests/lab/inventories/nodes.yml]}
   - {what: its inventory, run: [test-operations], paths: [tests/lab/inventories/operations.yml]}
   - {what: its inventory and its storage server, run: [test-pools], paths: [tests/lab/inventories/pools.yml, lab/storage_server.py]}
+  - {what: its inventory, run: [test-mirrored], paths: [tests/lab/inventories/mirrored.yml, inventories/lab-mirrored]}
+  - {what: the service of mirrored pools, run: [test-mirrored], paths: ["roles/pools/*/*{mirrored,drbd}*"]}
   - what: pools outside Ceph
     run: [test-pools]
     paths: [roles/pools, plugins/module_utils/pools/nfs, plugins/modules/nfs_pool.py, "plugins/*/{look/pools,storage/kinds,vm/holders}.py"]
@@ -178,9 +182,19 @@ first:
   - what: backups and restores outside Ceph
     run: [test-pools]
     paths: ["plugins/module_utils/{backup/served,libvirt/pull,restore/copied,selftest/pools}.py"]
+  - what: mirrored pools
+    run: [test-mirrored]
+    paths: ["plugins/module_utils/{pools/mirrored,pools/lvm,agent/mirrored.py}", plugins/modules/mirrored_pool.py]
+  - what: moves and choices of copies
+    run: [test-mirrored]
+    paths: ["plugins/*/{migrate/copies,verbs/copies,vm_copies,vm_copy_choice}.py", "playbooks/vm/{pair,choose_copy}.yml"]
+  - {what: base images without Ceph, run: [test-mirrored], paths: [plugins/module_utils/base_images]}
+  - what: etcd
+    run: [test-mirrored]
+    paths: [roles/etcd, "plugins/*/{etcd.py,etcd_*,store/etcd*,agent/etcd_mark.py}"]
   - what: pools on LVM
     run: [test-pools]
-    paths: ["plugins/module_utils/{pools/local,pools/lvm,pools/san,agent/san.py,disk/erasing.py}", "plugins/modules/{local_pool,san_access,san_pool}.py"]
+    paths: ["plugins/module_utils/{pools/local,pools/san,agent/san.py,disk/erasing.py}", "plugins/modules/{local_pool,san_access,san_pool}.py"]
   - {what: its inventory, run: [test-release], paths: [tests/lab/inventories/release.yml]}
   - {what: its inventory, run: [test-rooms], paths: ["tests/lab/inventories/{reports,rooms}.yml"]}
   - {what: its inventory, run: [test-second-year], paths: [tests/lab/inventories/second_year.yml]}
@@ -338,7 +352,7 @@ first:
       - plugins/*/{agent/maintenance.py,pacemaker/drain.py,cluster_node*,outdated*,node/outdated.py,node/updates.py}
   - what: keys and certificates
     run: ["test-field:secrets"]
-    paths: ["playbooks/rotate*", "plugins/*/{tls_certificate*,libvirt/certificate.py}", "tests/lab/harness/{certificates,leaks}.py"]
+    paths: ["playbooks/rotate*", "plugins/*/{tls_certificate*,certificates.py,libvirt/certificate.py}", "tests/lab/harness/{certificates,leaks}.py"]
   - what: reports and the benchmark
     run: ["test-rooms:reports"]
     paths: ["playbooks/{benchmark,report}.yml", "plugins/*/{benchmark*,*usage*,reports.py}"]

@@ -13,7 +13,7 @@ import sys
 import tempfile
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from importlib import import_module
 from itertools import pairwise
 from typing import Any
@@ -22,7 +22,7 @@ from xml.etree import ElementTree as ET
 LIBRARY, CODE = "/usr/local/lib/cairn/library/current", "ansible_collections.cairn.hci.plugins.module_utils."
 HOME, NAME, VOLUME, COPY = "vms", "bench-move", "bench-move.disk0", "bench-move.copy"
 MIB = 1 << 20
-SIZES = (8 * MIB, 520 * MIB)
+SIZES = (8 * MIB, 512 * MIB)
 DOMAIN = f"""<domain type='qemu'><name>{NAME}</name><memory unit='MiB'>32</memory><os><type>hvm</type></os><devices>
 <controller type='usb' model='none'/>
 <disk device='disk'><driver name='qemu' type='raw' cache='writeback' discard='unmap'/>
@@ -74,25 +74,25 @@ def running(finder: Any, size: int, pools: list[str]) -> Iterator[None]:
             domain.destroy()
         domain.undefine()
         for pool in set(pools):
-            library("transfer.definition").discard_image(finder.storage, f"{pool}/{VOLUME}")
+            for name in (VOLUME, COPY):
+                library("transfer.definition").discard_image(finder.storage, f"{pool}/{name}")
 
 
 def convert(old: Any, new: Any, size: int) -> None:
     """Copy the disk with qemu-img into a new volume."""
     new.create(COPY, size)
-    with old.qemu_image(VOLUME) as source, new.qemu_image(COPY) as target:
-        command = ["qemu-img", "convert", "-n", "-U", "-t", "none", "-T", "none", "-f", source.format]
+    # Only Ceph lends an image that a domain has.
+    place = library("pools.places").place_of(old.can, f"{old.name}/{VOLUME}")
+    lent = old.qemu_image(VOLUME) if old.name == HOME else nullcontext(library("pools.pool").QemuImage(place))
+    with lent as source, new.qemu_image(COPY) as target:
+        command = ["qemu-img", "convert", "-n", "-U", "-t", "none", "-T", "none", "-f", old.can.format]
         subprocess.run([*command, "-O", target.format, source.file, target.file], check=True)
 
 
 def move(finder: Any, old: str, new: str) -> None:
     """Move the disk as site.yml does. The old one is deleted, and doesn't fill the trash."""
-
-    class Move(library("transfer.mirror").LiveMove):
-        def finish(self) -> None:
-            pass
-
-    Move(finder, finder.get(NAME), f"{old}/{VOLUME}", disk_in(finder, new)).run()
+    without_finish = type("Move", (library("transfer.mirror").LiveMove,), {"finish": lambda _self: None})
+    without_finish(finder, finder.get(NAME), f"{old}/{VOLUME}", disk_in(finder, new)).run()
 
 
 def back_up(finder: Any) -> None:

@@ -42,6 +42,24 @@ class Problems(BaseModel):
     problems: list[Problem]
 
 
+class Allowance(BaseModel):
+    """One limit of a quota. What exists may take more than it allows."""
+
+    limit: int
+    used: int
+    left: int
+
+
+class Quota(BaseModel):
+    """What the VMs of a group or of a tenant may take together. What it lacks is unlimited."""
+
+    name: str  # of the group or tenant
+    vms: Allowance | None = None
+    cpus: Allowance | None = None
+    memory: Allowance | None = None
+    disks: dict[str, Allowance] = {}  # by pool
+
+
 class Receiver(BaseModel):
     """Somebody who gets the alerts."""
 
@@ -125,7 +143,7 @@ class Node(BaseModel):
     cpu: float | None = None
     memory: int = 0
     room: int = 0  # memory for VMs: without the OSDs' and the reserve
-    monitor: bool | None = None  # whether its Ceph monitor is in quorum; None without a monitor
+    monitor: bool | None = None  # whether its Ceph monitor or member of etcd is in quorum; None without one
     fenced_by: list[str] = []
     bmc: Bmc | None = None
     osds: list[Osd] = []
@@ -233,6 +251,15 @@ class Pool(BaseModel):
     available: int
 
 
+class CopyTrouble(BaseModel):
+    """A disk in a mirrored pool that doesn't have two equal copies."""
+
+    vm: str
+    condition: Literal["lost", "split", "resync", "single", "stranded", "different"]
+    behind: str = ""  # the node whose copy is missing or catching up
+    unsynced: int = 0  # the bytes that are still to be copied, or that differ
+
+
 class OtherPool(BaseModel):
     """A pool outside Ceph."""
 
@@ -243,10 +270,11 @@ class OtherPool(BaseModel):
     free: int | None = None
     errors: dict[str, str] = {}  # why it does not answer, by node
     degraded: dict[str, str] = {}  # by node: a fault that it survives, such as a lost path
+    troubles: list[CopyTrouble] = []  # of a mirrored pool, as this node sees them
 
 
 class Storage(BaseModel):
-    """Ceph."""
+    """Ceph. In a cluster without it: etcd, and the room of all other pools together."""
 
     answers: bool = True
     external: bool = False  # others run it; size and usage are those of their whole cluster
@@ -266,6 +294,7 @@ class State(BaseModel):
     busy: bool = False
     nodes: list[Node] = []
     vms: list[Vm] = []
+    store: Literal["Ceph", "etcd"] = "Ceph"  # what has the cluster's records
     storage: Storage = Storage()
     other_pools: list[OtherPool] = []
     problems: list[Problem] = []
@@ -566,6 +595,7 @@ class StoredImage(BaseModel):
     kept_until: datetime | None = None  # it can't be deleted from the trash before
     clones: list[str] = []  # the images that need it, also those in the trash
     drives: list[str] = []  # the VMs that have it as a CD
+    is_file: bool = False  # a base image of a cluster without Ceph, which is deleted instead of going to the trash
 
     @property
     def path(self) -> str:
@@ -837,6 +867,7 @@ class Verb(BaseModel):
     role: str = "operate"  # who may: look, operate or change
     questions: list[Question] = []
     whole: bool = False  # only for users of the whole cluster, for example because it creates VMs that belong to nobody
+    needs: Literal["", "ceph", "pairs"] = ""  # it is only offered in a cluster with Ceph, or with a mirrored pool
     changes: bool = True  # takes the cluster's lock
     danger: bool = False
     done: str = ""  # its title in the history, with the questions' names in braces

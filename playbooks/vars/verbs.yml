@@ -102,7 +102,7 @@ verbs:
   - name: restore
     title: Restore a VM from a backup
     playbook: vm/restore.yml
-    help: Makes a new VM, which starts at once, while its disks are being copied. The old one stays as it is.
+    help: Makes a new VM. In Ceph, it starts at once, while its disks are being copied. The old one stays as it is.
     page: recovery/restore
     about: vm
     whole: true
@@ -123,7 +123,7 @@ verbs:
   - name: restore_over
     title: Return a VM to a backup
     playbook: vm/restore.yml
-    help: Shuts the VM down, and starts it from the backup at once. Its present disks go to the trash, and its snapshots with them.
+    help: Shuts the VM down, and starts it from the backup. Its present disks go to the trash, and its snapshots with them.
     page: recovery/restore
     about: vm
     danger: true
@@ -272,7 +272,7 @@ verbs:
     done: "{image}: moved to the trash"
     changes: false
     questions:
-      - &image {name: image, title: Image, required: true, help: "Its name in Ceph, such as web1.disk1."}
+      - &image {name: image, title: Image, required: true, help: "Its name in the pool, such as web1.disk1."}
       - &pool {name: pool, title: Pool, default: vms}
       - {name: id, title: ID, help: Another image with this name is then left alone., advanced: true}
 
@@ -306,6 +306,7 @@ verbs:
   - name: client
     title: Write the configuration of a storage client
     playbook: client.yml
+    needs: ceph
     help: Its keys and settings, for Kubernetes, OpenStack, RBD, CephFS or S3.
     page: setup/services
     role: change  # It writes secrets to files.
@@ -367,6 +368,7 @@ verbs:
     questions:
       - {name: apply, title: Migrate the VMs, type: bool, default: false, help: "Otherwise, the plan is only shown."}
       - {name: most, title: Maximum number of migrations, type: integer, help: There is no limit by default.}
+      - {name: move_copies, title: Also move copies in mirrored pools, type: bool, default: true, advanced: true}
       - {name: tolerance, title: Imbalance to leave alone, type: integer, default: 5, help: In percentage points., advanced: true}
       - {name: measure_seconds, title: Seconds to measure the load, type: integer, default: 10, advanced: true}
       - {name: migrate_timeout, title: Timeout in seconds, type: integer, default: 3600, advanced: true}
@@ -500,6 +502,7 @@ verbs:
   - name: demote
     title: Give VMs to the second cluster
     playbook: vm/demote.yml
+    needs: ceph
     help: Shuts them down, and waits until the second cluster has everything. Then take them over there.
     page: recovery/second-cluster
     about: vm
@@ -512,6 +515,7 @@ verbs:
   - name: promote
     title: Take VMs over from the second cluster
     playbook: vm/promote.yml
+    needs: ceph
     help: Starts them here. If the second cluster is lost, they start from their newest copy.
     page: recovery/second-cluster
     role: change
@@ -527,6 +531,7 @@ verbs:
   - name: resync
     title: Discard VMs that were taken over
     playbook: vm/resync.yml
+    needs: ceph
     help: After a disaster, makes the old disks here copies of those in the second cluster, which has taken the VMs over.
     page: recovery/second-cluster
     about: vm
@@ -534,6 +539,36 @@ verbs:
     danger: true
     done: "{vms}: copied from the second cluster again"
     questions: [*mirrored, *copying, *lock]
+
+  - name: pair
+    title: Move copies to another node
+    playbook: vm/pair.yml
+    needs: pairs
+    help: For VMs in a mirrored pool. They keep running, and have only one current copy until the new one is complete.
+    page: recovery/mirrored
+    role: change
+    done: "Second copies: moved"
+    questions:
+      - {name: vms, title: VMs, type: vms, help: The default is all that have a copy on the node below.}
+      - {name: node, title: Away from, type: node, help: A node that is drained or lost.}
+      - {name: to, title: To, type: node, help: "The default is the VM's vm_pair, or the node with the most room."}
+      - {name: copy_timeout, title: Seconds to wait for the copy of each VM, type: integer, default: 86400, advanced: true}
+      - *lock
+
+  - name: choose_copy
+    title: Choose between two copies
+    playbook: vm/choose_copy.yml
+    needs: pairs
+    help: After a split brain in a mirrored pool, or the loss of the current copy. Without a node to keep, it only shows both sides.
+    page: recovery/mirrored
+    role: change
+    danger: true
+    done: "{vm}: copies looked at"
+    questions:
+      - {name: vm, title: VM, type: vm, required: true}
+      - {name: keep, title: Keep the copy on, type: node, help: What only the other copy has is lost.}
+      - {name: seen, title: Value of seen, help: A run without a node to keep shows it.}
+      - {name: powered_off, title: The other node is off, type: bool, default: false, help: Only needed if it doesn't answer.}
 
   - name: cluster_stop
     title: Stop the whole cluster
@@ -690,5 +725,5 @@ verbs:
       - name: destroy_cluster
         title: ID of the cluster
         required: true
-        help: The first part of what "ceph fsid" prints. Anything else changes nothing, and the answer names the ID.
+        help: Anything else changes nothing, and the answer names the ID.
       - *lock

@@ -49,6 +49,13 @@ options:
     type: list
     elements: str
     default: []
+  pool_devices:
+    description:
+      - Paths and patterns of the devices of local and mirrored pools, as a list for each pool's name.
+      - C(pool_devices) then has the matching C(devices) of each pool, or an C(error).
+    type: dict
+    default: {}
+    version_added: 1.2.0
   urls:
     description: URLs that the server must be able to download. Only the first byte is requested.
     type: list
@@ -149,16 +156,18 @@ node:
       be determined.
     - C(boot) contains the vendor of the CPU, the kernel options of the running system and of the next boot, and whether
       GRUB is installed.
+    - C(has_ceph) is false on a node whose cluster keeps its records in etcd.
     - C(board_uuid) is the UUID in the firmware's SMBIOS tables, or empty.
     - C(free_percent) is what is left of the file system of C(/var/lib).
     - C(pci_devices) has the fields that M(cairn.hci.pci_device_info) returns.
     - C(libvirt_error) is the reason why libvirt does not respond. C(libvirt_hangs) is true if it still accepts
       connections. In both cases, C(domains) contains the domains that have files on the node. Those that are connected
       to an isolated network are C(isolated). With C(depends_on_qemu), one can't migrate between Debian 12 and 13.
+      C(next_size) has the C(vcpus) and C(memory) with which a running one starts next, unless it is transient.
     - C(cpu_models) contains the CPU models that guests can have, or null if libvirt does not respond.
     - C(osd_error) describes what is wrong with O(osd_devices) or O(osd_db_devices). C(images) is null unless O(images)
       is set. So is C(isolated_vms), the names of Pacemaker's VMs in isolated networks, whether they run or not,
-      and C(bridge_vms), their names by bridge,
+      and C(bridge_vms), their names by bridge, and C(vm_sizes), their C(vcpus) and C(memory),
       and C(vm_macs) and C(vm_hardware), the MAC addresses and the hardware version of each of Pacemaker's VMs, and
       C(image_hardware), the hardware version for which an image was made, if that is noted.
     - In C(osd_devices) and C(osd_db_devices), a device with a C(doubt) is used only if it is C(named) in full.
@@ -181,6 +190,7 @@ node:
       is null without isolated networks, or if Open vSwitch does not respond.
     - C(seed_addresses) contains the addresses from pools that each cloud-init seed records; it is null if C(images) is.
       C(pool_addresses) is the node's copy of them, by VM.
+    - C(image_files) contains the images that a node of a cluster without Ceph has. Other nodes lack this key.
     - C(pool_room) has the C(bytes) that each pool can hold, what is C(stored), its C(quota), and whether its OSDs are
       C(nearly_full); it is null if C(images) is.
     - C(pools) has the node's pools outside Ceph, each with C(kind), C(size), C(free) and the sizes of its C(volumes),
@@ -257,6 +267,7 @@ node:
         holders: []
         mounts: []
     pci_devices: []
+    has_ceph: true
     ceph:
       fsid: null
       ours: false
@@ -277,10 +288,12 @@ node:
     osd_devices: []
     osd_db_devices: []
     osd_error: null
+    pool_devices: {}
     images: null
     isolated_vms: null
     vm_macs: null
     vm_hardware: null
+    vm_sizes: null
     image_hardware: null
     seed_addresses: null
     pool_room: null
@@ -359,6 +372,7 @@ OPTIONS: Object = {
     "repositories": {"type": "list", "elements": "dict", "default": []},
     "osd_devices": {"type": "list", "elements": "str", "default": []},
     "osd_db_devices": {"type": "list", "elements": "str", "default": []},
+    "pool_devices": {"type": "dict", "default": {}},
     "urls": {"type": "list", "elements": "str", "default": []},
     "bmc": {"type": "dict", "options": BMC},
     "mirror": {"type": "dict", "options": MIRROR},

@@ -12,9 +12,10 @@ Private to the collection.
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import dataclass
+from enum import StrEnum
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
@@ -63,6 +64,36 @@ class Status:
     size: int
     free: int
     degraded: str = ""  # what it lacks although it works, such as a path
+
+
+@dataclass(frozen=True)
+class Copies:
+    """The two nodes that have a volume, the one that had it last, and those whose copies have all writes."""
+
+    pair: tuple[str, ...]
+    owner: str
+    current: tuple[str, ...]
+
+
+class Condition(StrEnum):
+    """What can be wrong with a volume that should have two copies, the worst first."""
+
+    LOST = "lost"  # no copy is known to be current
+    SPLIT = "split"  # both have been written without the other
+    RESYNC = "resync"  # one is catching up
+    SINGLE = "single"  # one is missing, and is not catching up
+    STRANDED = "stranded"  # the same as a node says it that must not use its own; the other node knows better
+    DIFFERENT = "different"  # a comparison has found blocks that differ
+
+
+@dataclass(frozen=True)
+class Trouble:
+    """A volume of a VM that doesn't have two equal copies."""
+
+    vm: str
+    condition: Condition
+    behind: str  # the node whose copy is missing or catching up
+    unsynced: int = 0  # the bytes that are still to be copied, or that differ
 
 
 @dataclass(frozen=True)
@@ -219,6 +250,33 @@ class Pool(ABC):
     def release(self, name: str) -> None:
         """Give a volume up after its VM has ended here. Both can be repeated."""
         return
+
+    def hand_over(self, volumes: Collection[str], node: str) -> bool:
+        """Give volumes to the node on which a migration is about to resume their VM. Return False if it can't have all.
+
+        Any node can call it, also again.
+        """
+        return True
+
+    def assign(self, vm: str, pair: Sequence[str]) -> None:
+        """With the capability `paired`: choose the nodes for the volumes of a VM that has none yet, its owner first."""
+        raise self.unsupported(f"give {vm} a pair of nodes")
+
+    def unassign(self, vm: str) -> None:
+        """Forget that choice for a VM that will get no volumes."""
+        return
+
+    def pairs(self) -> dict[str, Copies]:
+        """With that capability: the nodes of each VM. Those that are `current` have all writes to all its volumes."""
+        return {}
+
+    def copies(self) -> dict[str, Copies]:
+        """With that capability: the nodes of each volume, in the whole cluster."""
+        return {}
+
+    def troubles(self) -> list[Trouble]:
+        """With that capability: what is wrong with the volumes of which this node has a copy."""
+        return []
 
     def notes(self, name: str, identity: str, prefix: str) -> dict[str, str]:
         """Return the notes whose keys begin with `prefix`. A kind may do that without opening the volume."""

@@ -8,6 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from functools import cache
@@ -21,6 +22,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import som
 
 # Each further sentence would say the same, and cost another search.
 MOST_SENTENCES = 5
+ONLY_ITS_PAIR = " A VM with mirrored disks can only run on its pair (vm_pair)."
 
 
 @dataclass(frozen=True)
@@ -47,6 +49,11 @@ class Inseparable:
         if len(self.vms) > 1:
             memory, vcpus = sum(vm.memory for vm in self.vms), sum(vm.vcpus for vm in self.vms)
             self.whole = VmNeeds(min(self.names), memory, vcpus)
+
+    @property
+    def paired(self) -> bool:
+        """Whether a pair limits its nodes."""
+        return any(vm.pair for vm in self.vms)
 
 
 def inseparable(vms: list[VmNeeds], bonds: list[Affinity], names: list[str]) -> list[Inseparable]:
@@ -93,7 +100,8 @@ def contradictions(found: list[Inseparable], bonds: list[Affinity]) -> Iterator[
             yield mistake(
                 "vm_together",
                 f"vm_together: {some(sorted(unit.names))} must run on the same node, but no node has all their "
-                "networks and is in all their vm_nodes; correct these, or remove vm_affinity_strict.",
+                f"networks and is in all their vm_nodes{' and pairs' if unit.paired else ''}; correct these, or remove "
+                "vm_affinity_strict.",
                 among=tuple(sorted(unit.names)),
             )
 
@@ -204,9 +212,31 @@ def without_nodes(
         if all_placed and len(moved) == sum(len(unit.names) for unit in moving):
             continue
         if without := homeless(surviving(found, lost), [node for node in nodes if node.name != lost], bonds, domains):
+            paired = any(unit.paired and not unit.names.isdisjoint(without) for unit in found)
             yield (
                 f"If {lost} fails, the other nodes have no room for {some(without)}; make VMs smaller or fewer, "
-                "add a node, or accept the risk with ha_spare: false."
+                f"add a node, or accept the risk with ha_spare: false.{ONLY_ITS_PAIR if paired else ''}"
+            )
+
+
+def short_seconds(nodes: list[NodeRoom], vms: list[VmNeeds], *, only_new: bool) -> Iterator[str]:
+    """The nodes without room for the VMs that have their second copies there, if all others stay where they are.
+
+    With `only_new`, those where a new pair is among the causes.
+    """
+    left, coming = {node.name: replace(node) for node in nodes}, defaultdict[tuple[str, ...], list[VmNeeds]](list)
+    paired = [vm for vm in vms if vm.pair and not vm.tied]
+    for vm in paired:
+        left[vm.pair[0]].take(vm)
+        coming[vm.pair].append(vm)
+    gets_new = {vm.pair[0] for vm in paired if vm.new_pair}
+    for (lost, second), own in sorted(coming.items()):
+        whole = Inseparable(own).whole
+        if not left[second].holds(whole) and (not only_new or second in gets_new or any(vm.new_pair for vm in own)):
+            yield (
+                f"If {lost} fails, {second} has no room for all VMs whose second copies it has "
+                f"({some(sorted(vm.name for vm in own))}); run playbooks/balance.yml, make VMs smaller or fewer, add a "
+                "node, or accept the risk with ha_spare: false."
             )
 
 
@@ -218,7 +248,7 @@ def alone(found: list[Inseparable], nodes: list[NodeRoom]) -> Iterator[tuple[str
             continue
         names, where = sorted(unit.names), fits[0].name if fits else "its node"
         if len(unit.able) < 2:
-            why = "can run it (see vm_nodes and vm_nics)"
+            why = f"can run it (see {'vm_pair, ' if unit.paired else ''}vm_nodes and vm_nics)"
         else:
             memory = human(unit.whole.memory)
             why = f"has {memory} of memory and {unit.whole.vcpus} vcpus for it"
@@ -285,5 +315,9 @@ def check(
         return [("", text)]
     if not spare:
         return []
-    lost = islice(without_nodes(found, nodes, bonds, domains), MOST_SENTENCES)
-    return list(alone(found, nodes)) or [("", text) for text in lost]
+    if single := list(alone(found, nodes)):
+        return single
+    # If all VMs have pairs, and those have room as they are, no search could say more.
+    proven = not bonds and all(vm.pair for vm in vms) and not any(short_seconds(nodes, vms, only_new=False))
+    lost = [] if proven else list(islice(without_nodes(found, nodes, bonds, domains), MOST_SENTENCES))
+    return [("", text) for text in lost or islice(short_seconds(nodes, vms, only_new=True), MOST_SENTENCES)]

@@ -12,9 +12,11 @@ Private to the collection.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cache
+from itertools import islice
+from types import MappingProxyType
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
@@ -27,6 +29,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.reserve import 
     least_reserve,
     overcommitted,
 )
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.spare_capacity import MOST_SENTENCES, short_seconds
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
     Inventory,
     Machine,
@@ -51,13 +54,14 @@ PAGE = "docs/handbook/vms/sizes.md"
 class Placement:
     """The node of each VM that is bound to one, the other VMs, and the room that is left for those.
 
-    `holders` has the nodes that have the local disks of VMs.
+    `holders` has the nodes that have the local disks of VMs, and `pairs` the two with mirrored ones.
     """
 
     placed: dict[str, str]
     free: list[VmNeeds]
     left: list[NodeRoom]
     holders: dict[str, str] = field(default_factory=dict)
+    pairs: dict[str, list[str]] = field(default_factory=dict)
 
 
 def room_for_vms(node: Machine, facts: Object, reserve: int, declared: set[str]) -> NodeRoom:
@@ -92,8 +96,9 @@ class Room:
         among: dict[str, frozenset[str]],
         devices: dict[str, list[Object]],
         tied: Collection[str] = (),
+        pairs: Mapping[str, list[str]] = MappingProxyType({}),
     ) -> None:
-        """Work out what each VM needs. The `tied` ones have local disks."""
+        """Work out what each VM needs. The `tied` ones have local disks, and others have `pairs`."""
         self.inventory, vms = inventory, inventory.vms
         self.nodes = {name: node for name, node in inventory.nodes.items() if node.facts}
         # The memory of a storage VM includes that of its OSDs.
@@ -110,7 +115,7 @@ class Room:
         allowed = {name: nodes & {vms[name].get("vm_node")} or nodes for name, nodes in among.items()}
         self.too_large = [vms[name] for name, nodes in allowed.items() if nodes.isdisjoint(self.among[name])]
         self.free = {name for name in among if protected(vms[name], inventory)}
-        self.needs = self.needs_of_all(tied)
+        self.needs = [self.with_pair(vm, pairs[vm.name]) if vm.name in pairs else vm for vm in self.needs_of_all(tied)]
         self.page_of = {
             name: format_size(parse_size(size)) for name in among if (size := vms[name].get("vm_hugepages"))
         }
@@ -133,6 +138,16 @@ class Room:
             for name, nodes in self.among.items()
         )
         return [replace(vm, tied=True) if vm.name in tied else vm for vm in needs]
+
+    def with_pair(self, vm: VmNeeds, pair: list[str]) -> VmNeeds:
+        """The needs of a VM with a pair."""
+        return replace(vm, pair=tuple(pair), new_pair=vm.name not in self.inventory.once(vm_options.settled_pairs))
+
+    def warn_of_pairs(self, found: Placement, problems: Problems) -> None:
+        """Say which failovers lack room until VMs migrate within their pairs. That is usual after a failure."""
+        if self.inventory.cluster("ha_spare") and not self.inventory.absent:
+            for sentence in islice(short_seconds(found.left, found.free, only_new=False), MOST_SENTENCES):
+                problems.warn("", sentence)
 
     def settle(self, problems: Problems) -> Placement | None:
         """Place the VMs within the advised reserves if they fit, or else within the least ones."""
@@ -175,17 +190,18 @@ class Room:
         servers = [node for name, node in self.nodes.items() if name not in self.inventory.witnesses]
         return any((node.facts or {})["memory"] <= SMALL_NODE for node in servers)
 
-    @staticmethod
-    def shortage(reason: str, reserve: int) -> str:
+    def shortage(self, reason: str, reserve: int) -> str:
         """The sentence about VMs that fit only into the least reserves."""
+        systems = "systems, Ceph" if self.inventory.has_ceph else "systems"
         return (
-            f"The VMs leave the nodes less memory than their systems, Ceph and huge pages need (up to {human(reserve)} "
+            f"The VMs leave the nodes less memory than their {systems} and huge pages need (up to {human(reserve)} "
             f"and the pages, see {PAGE}), so a full node may swap or kill a VM. With that reserve: {reason}"
         )
 
     def advised_reserves(self) -> dict[str, int]:
         """What each node should keep from VMs, besides its huge pages."""
-        mons = [] if self.inventory.cluster("ceph_external") else monitors(self.inventory)
+        own_ceph = self.inventory.has_ceph and not self.inventory.cluster("ceph_external")
+        mons = monitors(self.inventory) if own_ceph else []
         restic = restic_memory(self.inventory)
         return {
             name: advised_reserve(node.vars, self.osds[name], (node.facts or {})["memory"], monitor=name in mons)
@@ -262,4 +278,11 @@ class Room:
                     taken[name] += domain["memory"] + overhead(disks[domain["name"]])
         for room in found.left:
             if (excess := taken[room.name] - room.memory) > 0 and room.name not in self.inventory.witnesses:
-                yield f"{room.name} has {human(excess)} too little; move or shrink VMs, or lower ceph_osd_memory."
+                more = ", or lower ceph_osd_memory" if self.inventory.has_ceph else ""
+                yield f"{room.name} has {human(excess)} too little; move or shrink VMs{more}."
+
+
+def node_rooms(inventory: Inventory, devices: dict[str, list[Object]]) -> list[NodeRoom]:
+    """What each node has for the VMs of the inventory, beside its advised reserve."""
+    room = Room(inventory, {}, devices)
+    return room.rooms(room.advised_reserves())

@@ -14,11 +14,14 @@ from collections.abc import Callable, Iterator
 from fnmatch import fnmatchcase
 from itertools import combinations
 
+from ansible_collections.cairn.hci.plugins.module_utils.disk import eligibility
+from ansible_collections.cairn.hci.plugins.module_utils.pools.local.setup import Survey, doomed
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import names as lvm
 from ansible_collections.cairn.hci.plugins.module_utils.pools.nfs import settings as nfs
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, human, parse_size
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import storage_interface
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
     Inventory,
     Machine,
@@ -26,17 +29,18 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
     first_pool,
     pools,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import POOLS, Problems, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.checks import affinities
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import DEFAULT_POOL, POOLS, Problems, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.ha.checks import affinities, exposed_pools
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import STORAGE, levels, protected
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.growth import growth
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import local_pools
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import local_pools, paired_pools
 
 # The options that each kind needs, and those that it may have.
 OPTIONS = {
     "local": (("devices",), ("wipe",)),
+    "mirrored": (("devices",), ("wipe", "verify_days")),
     "nfs": (("server", "path"), ("options",)),
     "san": (("wwids",), ("iscsi",)),
 }
@@ -57,6 +61,7 @@ FORMS = {
         re.compile(r"(\w[\w.-]*|\[[0-9a-fA-F:.]+\])(:\d{1,5})?", re.ASCII),
         "ADDRESS or ADDRESS:PORT, with an IPv6 address in brackets",
     ),
+    "server": (re.compile(r"(?!localhost$|127\.|::1$).*"), "an address that means the same machine on all nodes"),
     "target": (re.compile(r"(iqn|eui|naa)\.\S+"), "a name such as iqn.2026-01.com.example:vms"),
 }
 # The part of a thin pool that must be free for a new or larger disk.
@@ -80,9 +85,23 @@ def _elsewhere(inventory: Inventory) -> dict[str, Object]:
     return {name: {"kind": settings["kind"], "elsewhere": True} for name, settings in every}
 
 
+def _having(inventory: Inventory, pool: str) -> list[Machine]:
+    """The nodes that have a pool."""
+    return [node for node in inventory.nodes.values() if pool in node.pools]
+
+
+def _peers(inventory: Inventory, pool: str) -> dict[str, str]:
+    """The storage addresses of the nodes that have a pool. A member that is left out may have it, and may return."""
+    found = {node.name: str(storage_interface(node).ip) for node in _having(inventory, pool)}
+    return dict(sorted((found | {name: one["storage_ip"] for name, one in inventory.absent.items()}).items()))
+
+
 def plan(node: Machine, inventory: Inventory) -> dict[str, Object]:
     """The settings of the pools for the programs of a node."""
-    return inventory.once(_elsewhere) | {name: _public(settings) for name, settings in node.pools.items()}
+    own = {name: _public(settings) for name, settings in node.pools.items()}
+    for name in (name for name in own if inventory.can(name).paired):
+        own[name]["peers"] = inventory.once(_peers, name)
+    return inventory.once(_elsewhere) | own
 
 
 def _check_forms(where: str, options: Object) -> Iterator[str]:
@@ -113,6 +132,8 @@ def _check_settings(name: str, settings: Object) -> Iterator[str]:
         yield from (mistake(where, f"{where}.{fault}") for fault in FAULTS[kind](settings))
     yield from _check_forms(where, settings)
     yield from _check_forms(f"{where}.iscsi", iscsi)
+    if (settings["verify_days"] or 0) < 0:
+        yield mistake(where, f"{where}.verify_days is negative; write a number of days, or 0 for never.")
     if iscsi and not iscsi["portals"]:
         yield mistake(where, f"{where}.iscsi.portals is empty; list the addresses of the target.")
     if bool(iscsi.get("user")) != bool(iscsi.get("password")):
@@ -127,7 +148,9 @@ def _check_alike(inventory: Inventory) -> Iterator[str]:
     for name, can in inventory.storage_pools.items():
         where, having = f"{POOLS}.{name}", [node for node in servers if name in node.pools]
         first = having[0]
-        if name in in_ceph:
+        if name == first_pool(inventory) and not inventory.has_ceph:
+            yield mistake(where, f"{where}: without Ceph, seeds and UEFI variables are in {name}; choose another name.")
+        elif name in in_ceph:
             yield mistake(where, f"{where}: Ceph has a pool of this name; choose another.")
         if other := next((node for node in having if node.pools[name]["kind"] != first.pools[name]["kind"]), None):
             yield mistake(where, f"{where}.kind differs between {first.name} and {other.name}; use two names.")
@@ -137,6 +160,11 @@ def _check_alike(inventory: Inventory) -> Iterator[str]:
             yield mistake(
                 where, f"{where} differs between {first.name} and {other.name}; set it once, for the group nodes."
             )
+
+
+def _same_disk(first: str, second: str) -> bool:
+    """Whether one of two patterns includes the other."""
+    return fnmatchcase(first, second) or fnmatchcase(second, first)
 
 
 def _check_overlap(node: Machine) -> Iterator[str]:
@@ -156,6 +184,9 @@ def _check_overlap(node: Machine) -> Iterator[str]:
                 yield mistake(
                     f"{POOLS}.{name}", f"{POOLS}.{name}: {one} is already in the pool {owners[one]}; list it once."
                 )
+            elif other := next((old for old in owners if owners[old] != name and _same_disk(old, one)), None):
+                text = f"{one} overlaps {other} of the pool {owners[other]}; choose the disks more narrowly."
+                yield mistake(f"{POOLS}.{name}", f"{POOLS}.{name}: {text}")
             owners[one] = name
 
 
@@ -172,7 +203,7 @@ def _check_dropped(node: Machine) -> Iterator[str]:
 
 def _check_fencing(node: Machine, inventory: Inventory) -> Iterator[str]:
     """Check that a node is really off before its VMs start elsewhere. Ceph's blocklist doesn't stop other writes."""
-    exposed = [name for name in node.pools if inventory.can(name).shared and not inventory.can(name).fences]
+    exposed = exposed_pools(node, inventory)
     if not (exposed and inventory.cluster("ha_enabled")):
         return
     pool = exposed[0]
@@ -183,6 +214,18 @@ def _check_fencing(node: Machine, inventory: Inventory) -> Iterator[str]:
         yield mistake("ha_storage_fencing", f"{text}; set ha_storage_fencing: with, and ha_bmc or ha_watchdog.")
 
 
+def _check_paired(node: Machine, inventory: Inventory) -> Iterator[str]:
+    """Check that a node can keep copies, and that there is another one for them."""
+    for name in (name for name in node.pools if inventory.can(name).paired):
+        where, title = f"{POOLS}.{name}", inventory.can(name).title
+        if (node.facts or {}).get("version") == "12":
+            yield mistake(where, f"{where}: {title} needs Debian 13; upgrade with playbooks/upgrade.yml first.")
+        if node.get("ha_sleep"):
+            yield mistake("ha_sleep", f"ha_sleep: {name} is {title}, whose copies must keep up; remove ha_sleep.")
+        if not (inventory.absent or inventory.leaving) and len(inventory.once(_having, name)) < 2:
+            yield mistake(where, f"{where}: {title} needs two nodes; declare it on another, or use the kind local.")
+
+
 def check(inventory: Inventory, problems: Problems) -> None:
     """Check storage_pools."""
     for node in inventory.nodes.values():
@@ -191,6 +234,7 @@ def check(inventory: Inventory, problems: Problems) -> None:
             if error := node.pool_reports.get(name, {}).get("error"):
                 problems.warn(node.name, error)
         problems.extend(node.name, (*_check_overlap(node), *_check_dropped(node), *_check_fencing(node, inventory)))
+        problems.extend(node.name, _check_paired(node, inventory))
     problems.extend("", _check_alike(inventory))
 
 
@@ -208,23 +252,67 @@ def check_devices(inventory: Inventory, osds: dict[str, list[Object]], problems:
                     problems.add(node.name, mistake(f"{POOLS}.{name}", f"{POOLS}.{name}: {text}"))
 
 
+def check_own_devices(inventory: Inventory, problems: Problems) -> None:
+    """Check the disks of local and mirrored pools, on the nodes that were asked for them.
+
+    Of a pool that a node has, it only warns: a dead disk must not keep anybody from moving the VMs away.
+    """
+    for node in inventory.nodes.values():
+        described = (node.facts or {}).get("pool_devices", {})
+        for name in (name for name in node.pools if name in described):
+            say = problems.warn if name in node.pool_reports else problems.add
+            for sentence in _unusable(name, node.pools[name], described[name]):
+                say(node.name, sentence)
+
+
+def _unusable(name: str, settings: Object, described: Object) -> list[str]:
+    """Say what would keep the role pools from using the declared disks."""
+    variable, groups = f"{POOLS}.{name}.devices", {one["path"]: _group(one) for one in described["devices"]}
+    others = [one for one in described["devices"] if groups[one["path"]] != lvm.group_of(name)]
+    new = [one for one in others if not eligibility.passed_over(one)]
+    if described["error"]:
+        return [mistake(variable, described["error"])]
+    if not new and len(others) == len(groups):
+        return [
+            mistake(variable, f"No disk of this node matches {', '.join(settings['devices'])}: correct {variable}.")
+        ]
+    # Only LVM, which may not be installed yet, tells whether a disk in no group is left from an interrupted run.
+    unfinished = {one["path"] for one in new if one["lvm"] and not groups[one["path"]]}
+    try:
+        doomed(Survey(new=new, unfinished=unfinished), {"name": name, "wipe": settings["wipe"] or []})
+    except ResourceError as error:
+        return [mistake(variable, one.text) for one in error.problems()]
+    return []
+
+
+def _group(device: Object) -> str | None:
+    """The volume group that a disk is in."""
+    return device["lvm"]["group"] if device["lvm"] else None
+
+
 def _check_vm(vm: Machine, inventory: Inventory) -> Iterator[str]:
     """Refuse what the pools of a VM's disks can't do."""
+    # Without Ceph, no other pool would help.
+    is_mirrored = vm.get("vm_mirror") and inventory.has_ceph
     for number, disk in enumerate(vm_options.vm_disks(vm, inventory)):
         if disk["pool"] not in inventory.storage_pools:
             continue
         can, where = inventory.can(disk["pool"]), f"vm_disks[{number}]"
         wishes = (
             ("vm_snapshots", any(backup.rules(vm).values()) and not can.snapshots, "has no snapshots"),
-            ("vm_mirror", vm.get("vm_mirror") and not can.mirroring, "can't be mirrored to a second cluster"),
-            ("vm_ha", "vm_ha" in vm.given and protected(vm, inventory) and not can.shared, "allows no failover"),
+            ("vm_mirror", is_mirrored and not can.mirroring, "can't be mirrored to a second cluster"),
+            ("vm_ha", "vm_ha" in vm.given and protected(vm, inventory) and can.local, "allows no failover"),
         )
+        example = f", such as {first_pool(inventory)}" if inventory.has_ceph else ""
         for variable, _refused, lack in (wish for wish in wishes if wish[1]):
             yield mistake(
                 variable,
                 f"{variable}: the disk {disk['name']} is in {disk['pool']}, {can.title}, which {lack}; remove "
-                f"{variable} from this VM, or put the disk into another pool, such as {first_pool(inventory)}.",
+                f"{variable} from this VM, or put the disk into another pool{example}.",
             )
+        if inventory.once(_servers).get(disk["pool"]) in (vm.name, vm.reached):
+            text = f"it is the server of the pool {disk['pool']}, so it could never start from there"
+            yield mistake("vm_disks", f"vm_disks: {text}; put its disks into another pool.")
         if fault := can.cache_fault(disk["pool"], disk.get("cache")):
             yield mistake(where, f"{where}.cache: {fault}")
         # Only the last dot of a volume's name tells its VM. Ceph may have older disks with more.
@@ -235,11 +323,41 @@ def _check_vm(vm: Machine, inventory: Inventory) -> Iterator[str]:
             yield mistake(where, f"{where}.size: {can.title} needs a whole number of MiB; write {size // MIB + 1}MiB.")
 
 
+def _servers(inventory: Inventory) -> dict[str, str]:
+    """The server of each pool that has one."""
+    every = (pool for node in inventory.nodes.values() for pool in node.pools.items())
+    return {name: settings["server"] for name, settings in every if settings["server"]}
+
+
+def _check_pair(vm: Machine, inventory: Inventory) -> Iterator[str]:
+    """Check vm_pair, and the other disks of a VM that has a pair."""
+    pair, paired = vm.get("vm_pair"), paired_pools(vm, inventory)
+    if pair and not paired:
+        yield mistake("vm_pair", "vm_pair: none of its disks is in a mirrored pool; remove it, or use vm_nodes.")
+    elif pair and not len(pair) == len(set(pair)) == 2:
+        yield mistake("vm_pair", f"vm_pair has {some(pair)}; name two different nodes.")
+    for name in (name for name in pair if name not in {*inventory.nodes, *inventory.absent, *inventory.leaving}):
+        yield mistake("vm_pair", f"vm_pair: {inventory.lacks(name)}")
+    for name in (name for name in pair if name in inventory.witnesses):
+        yield mistake("vm_pair", f"vm_pair: {name} is a witness, which has no copies; name another node.")
+    if paired and (local := local_pools(vm, inventory)):
+        yield mistake(
+            "vm_disks",
+            f"vm_disks: a disk in the local pool {min(local)} would keep it from failing over to its second copy; "
+            f"put that disk into {min(paired)}, too.",
+        )
+
+
 def check_vms(inventory: Inventory, problems: Problems) -> None:
     """Check the VMs against their pools, and say which lose their failover, or are left alone."""
+    if not inventory.has_ceph and problems.mentions(DEFAULT_POOL):
+        return  # Nobody knows in which pools their disks are.
+    bad = problems.hosts()
+    for vm in (vm for vm in inventory.present() if vm.name not in bad):
+        problems.extend(vm.name, _check_pair(vm, inventory))
     if not inventory.storage_pools:
         return
-    bad, together = problems.hosts(), [bond for bond in affinities(inventory) if not bond.apart]
+    together = [bond for bond in affinities(inventory) if not bond.apart]
     for vm in (vm for vm in inventory.ordinary_vms() if vm.name not in bad):
         problems.extend(vm.name, _check_vm(vm, inventory))
         tying = local_pools(vm, inventory)
@@ -259,16 +377,21 @@ def check_vms(inventory: Inventory, problems: Problems) -> None:
             )
 
 
-def check_room(inventory: Inventory, holders: dict[str, str], report: Callable[[str, str], None]) -> None:
-    """Report new and larger disks that a pool can't take. `holders` has the node of each VM with local disks."""
+def check_room(
+    inventory: Inventory, holders: dict[str, str], pairs: dict[str, list[str]], report: Callable[[str, str], None]
+) -> None:
+    """Report new and larger disks that a pool can't take. The others have the nodes with the disks of each VM."""
     waiting = inventory.once(vm_options.out_of_reach)
-    for pool, added in growth(inventory).items() if inventory.storage_pools else ():
+    # The disks of VMs outside an excerpt may not have been made yet, either.
+    for pool, added in growth(inventory.with_others()).items() if inventory.storage_pools else ():
         can = inventory.can(pool)
         rooms = {name: node.pool_reports.get(pool) or {} for name, node in inventory.nodes.items()}
         rooms = {name: room for name, room in rooms.items() if room.get("size")}
         by_node: dict[str | None, Counter[str]] = {}
         for vm in added.keys() - waiting.keys():
-            by_node.setdefault(next(iter(rooms), None) if can.shared else holders.get(vm), Counter())[vm] = added[vm]
+            one = next(iter(rooms), None) if can.shared else holders.get(vm)
+            for node in pairs.get(vm, ()) if can.paired else [one]:
+                by_node.setdefault(node, Counter())[vm] = added[vm]
         for node, own in by_node.items():
             if (room := rooms.get(node or "")) and room["free"] < (
                 LEAST_FREE * room["size"] if can.thin else own.total()

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs import cluster, nodes, osds, start, vms, vmware
+from ansible_collections.cairn.hci.plugins.plugin_utils.verbs import cluster, copies, nodes, osds, start, vms, vmware
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
 
 CHECKS: dict[str, Callable[[Run], Object | None]] = {
@@ -44,19 +44,23 @@ CHECKS: dict[str, Callable[[Run], Object | None]] = {
     "selftest": cluster.selftest,
     "client": cluster.client,
     "support": cluster.support,
-    "some_vms": vms.some_vms,
+    "second_cluster": vms.second_cluster,
     "power": vms.power,
     "backup": vms.backup,
     "snapshot": vms.snapshot,
     "one_snapshot": vms.one_snapshot,
     "migrate": vms.migrate,
     "cancel_migration": vms.cancel_migration,
+    "pair": copies.pair,
+    "show_copies": copies.show_copies,
+    "choose_copy": copies.choose_copy,
     "export": vms.export,
     "rename": vms.rename,
     "clone": vms.clone,
     "restore": vms.restore,
     "restore_as_new": vms.restore_as_new,
     "import": vms.import_vm,
+    "import_as_declared": vms.import_as_declared,
     "import_node": vms.import_node,
     "import_room": vms.import_room,
     "import_from_host": vms.import_from_host,

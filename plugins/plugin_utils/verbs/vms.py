@@ -15,6 +15,7 @@ from typing import Any
 from ansible.module_utils.common.text.formatters import bytes_to_human
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
+from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.start import refuse_without_ceph
 
 NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
 
@@ -49,6 +50,12 @@ export = _given(
     "vm",
     "to",
 )
+
+
+def second_cluster(run: Run) -> None:
+    """Check that the cluster can have a second one, and that VMs are named."""
+    if not refuse_without_ceph(run, "a second cluster", "restore the VMs from their backups instead"):
+        some_vms(run)
 
 
 def power(run: Run) -> None:
@@ -179,6 +186,14 @@ def import_room(run: Run) -> None:
         )
 
 
+def import_as_declared(run: Run) -> None:
+    """Check that the inventory doesn't make the VM from an image. That would fail after the old one has stopped."""
+    vm = run.text("vm")
+    if any(disk.get("clone_of") for disk in run.result("cairn_plan")["disks"] if disk["name"].rpartition(".")[0] == vm):
+        text = f'Nothing was changed, because the inventory makes {vm} from an image; give it vm_image: "".'
+        run.refuse("has_image", text, vm, "vm")
+
+
 def import_node(run: Run) -> None:
     """Check that the node that reads the old machine is the one on which the new VM gets its local disks."""
     old, vm = run.result("import_from"), run.text("vm")
@@ -187,7 +202,8 @@ def import_node(run: Run) -> None:
         run.refuse(
             "other_node",
             f"Nothing was changed, because {vm} would get its local disks on {holder}, but {reader} reads the old "
-            f"machine. Give {holder}:/PATH as the source, or import it into a shared pool and move the disks later.",
+            f"machine. Give {holder}:/PATH as the source, set vm_prefer: [{reader}], or import it into a "
+            "shared pool and move the disks later.",
             vm,
             "source",
         )

@@ -12,7 +12,7 @@ import re
 from collections.abc import Iterable
 
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import BRIDGE, port_name
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import path_of
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import IMAGE_FILES, path_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, given
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, first_pool
@@ -27,7 +27,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import cloud_init, guest, secure_boot, storage_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.hardware import Hardware
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import local_pools
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import local_pools, paired_pools
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import BACKUP, origin
 
 SNAPSHOT = "base"
@@ -75,13 +75,19 @@ class VmPlan:
     """The part of the plan about VMs."""
 
     def __init__(
-        self, inventory: Inventory, placed: dict[str, str], among: dict[str, frozenset[str]], holders: dict[str, str]
+        self,
+        inventory: Inventory,
+        placed: dict[str, str],
+        among: dict[str, frozenset[str]],
+        holders: dict[str, str],
+        pairs: dict[str, list[str]],
     ) -> None:
         """`placed` has the node of each VM that is bound to one, `among` the nodes that can run each VM.
 
-        `holders` has the node that works on the disks of a VM, if only one can.
+        `holders` has the node that works on the disks of a VM, if only one can, and `pairs` the two that have copies.
         """
         self.holders = {vm: node for vm, node in holders.items() if vm in inventory.vms}
+        self.pairs = {vm: pair for vm, pair in pairs.items() if vm in inventory.vms}
         self.inventory = inventory
         self.placed = placed
         self.among = among
@@ -119,6 +125,8 @@ class VmPlan:
             "disks_in_use": [disk for vm in erased if self.runs(vm) for disk in self.lost_disks(vm)],
             "seeds_absent": [self.lost_seed(vm) for vm in lost if self.has_seed(vm)],
             "holders": self.holders,
+            "pairs": self.pairs,
+            "new_pairs": [pair for vm in ours for pair in self.new_pairs(vm)],
             "out_of_reach": sorted(self.inventory.once(vm_options.out_of_reach)),
             "storage_vms": {vm.name: self.storage_vm(vm) for vm in storage},
             "vms": {vm.name: self.summary(vm) for vm in (*storage, *present, *absent)},
@@ -134,11 +142,33 @@ class VmPlan:
 
     def images(self) -> list[Object]:
         """The base images, each with the protected snapshot from which disks are cloned."""
+        if not self.inventory.has_ceph:
+            return self.image_files()
         snapshot = {"pool": self.pool, "snapshots": [SNAPSHOT], "protected": [SNAPSHOT]}
         return [
             given(name=base_name(name, image), **snapshot, **self.source(name, image))
             for name, image in self.used_images().items()
         ]
+
+    def image_files(self) -> list[Object]:
+        """Without Ceph: the base images, with the nodes that have each. Some must be on all nodes that run VMs."""
+        in_drives = {name for vm in self.inventory.ordinary_vms() for name in vm.get("vm_cdroms")}
+        return [
+            given(
+                name=base_name(name, image),
+                nodes=self.inventory.image_nodes.get(base_name(name, image), []),
+                everywhere=name in in_drives or bool(image.get("preload")),
+                **self.source(name, image),
+            )
+            for name, image in self.used_images().items()
+        ]
+
+    def copied_from(self, image: str) -> Object:
+        """The options of rbd_image for a disk that is made from one of vm_images."""
+        name = base_name(image, self.inventory.images[image])
+        if self.inventory.has_ceph:
+            return {"clone_of": f"{self.pool}/{name}@{SNAPSHOT}"}
+        return {"source": f"{IMAGE_FILES}/{name}", "format": "qcow2"}
 
     def source(self, name: str, image: Object) -> Object:
         """Where a base image comes from; nothing if it is already imported."""
@@ -156,12 +186,9 @@ class VmPlan:
         """The RBD images of a VM's disks. An existing disk keeps its origin, even if vm_image has changed."""
         found, copied = [], vm_options.is_copied(vm, self.inventory)
         for disk in vm_options.vm_disks(vm, self.inventory):
-            clone = None
-            if disk["image"] and not copied and not vm_options.disk_exists(vm, disk, self.inventory):
-                clone = f"{self.pool}/{base_name(disk['image'], self.inventory.images[disk['image']])}@{SNAPSHOT}"
-            found.append(
-                given(name=f"{vm.name}.{disk['name']}", pool=disk["pool"], size=disk.get("size"), clone_of=clone)
-            )
+            is_made = disk["image"] and not copied and not vm_options.disk_exists(vm, disk, self.inventory)
+            content = self.copied_from(disk["image"]) if is_made else {}
+            found.append(given(name=f"{vm.name}.{disk['name']}", pool=disk["pool"], size=disk.get("size"), **content))
         note = self.hardware.note(vm)
         # The node that runs the VM activates a block device, in case it is plugged in again.
         blocks = [disk for disk in found if len(disk) == 2 and self.inventory.can(disk["pool"]).disk_type == "block"]
@@ -180,6 +207,13 @@ class VmPlan:
         disks = vm_options.vm_disks(vm, self.inventory)
         new = not any(vm_options.disk_exists(vm, disk, self.inventory) for disk in disks)
         return guest.state_images(vm, self.inventory, self.pool, self.existing.keys(), new)
+
+    def new_pairs(self, vm: Machine) -> list[Object]:
+        """The pair of a VM for each mirrored pool that has none of its disks yet."""
+        disks = vm_options.vm_disks(vm, self.inventory) if vm.name in self.pairs else ()
+        having = {disk["pool"] for disk in disks if f"{disk['pool']}/{vm.name}.{disk['name']}" in self.existing}
+        pools = sorted(paired_pools(vm, self.inventory) - having)
+        return [{"name": vm.name, "pool": pool, "nodes": self.pairs[vm.name]} for pool in pools]
 
     def moves(self, vm: Machine) -> list[Object]:
         """A VM with disks that are elsewhere: in another pool, or perhaps in files of the node that has its domain."""
@@ -345,6 +379,7 @@ class VmPlan:
             **{name: vm.get(f"vm_{name}") for name in (*plain, "guest_shutdown")},
             "nodes": self.able(vm),
             **({"disks_on": self.holders[vm.name]} if local_pools(vm, self.inventory) else {}),
+            **given(pair=self.pairs.get(vm.name)),
             "state": "present",
         }
 
@@ -407,8 +442,12 @@ class VmPlan:
     def cdroms(self, vm: Machine) -> list[Object]:
         """What is in a VM's CD drives; the answers for its installer are in the last one."""
         images = [name and base_name(name, self.inventory.images[name]) for name in vm.get("vm_cdroms")]
-        images += [f"{vm.name}.{SEED}"] if vm.get("vm_answer_files") else []
-        return [{"pool": self.pool, "image": image} if image else {} for image in images]
+        drives = [self.medium(image) if image else {} for image in images]
+        return drives + ([{"pool": self.pool, "image": f"{vm.name}.{SEED}"}] if vm.get("vm_answer_files") else [])
+
+    def medium(self, image: str) -> Object:
+        """Where a CD drive finds a base image."""
+        return {"pool": self.pool, "image": image} if self.inventory.has_ceph else {"file": f"{IMAGE_FILES}/{image}"}
 
     def changes(self, vm: Machine) -> list[str]:
         """The sizes of a VM that differ from those on its node."""
@@ -422,11 +461,11 @@ class VmPlan:
 
     def summary(self, vm: Machine) -> VmSummary:
         """What the status, the role verify and conditions in roles need to know about a VM."""
-        there = self.homes[vm.name]
+        there, nodes = self.homes[vm.name], self.in_order[self.among[vm.name]] if vm.name in self.among else []
         return {
             "node": self.placed.get(vm.name),
             "ha": protected(vm, self.inventory),
-            "nodes": self.in_order[self.among[vm.name]] if vm.name in self.among else [],
+            "nodes": [node for node in nodes if node in self.pairs[vm.name]] if vm.name in self.pairs else nodes,
             "state": vm.get("vm_state"),
             "power": vm.get("vm_power"),
             "memory": vm.get("vm_memory"),

@@ -12,6 +12,7 @@
     repositories: "{{ lookup('cairn.hci.node_option', 'repositories') }}"
     osd_devices: "{{ lookup('cairn.hci.node_option', 'osd_devices') }}"
     osd_db_devices: "{{ lookup('cairn.hci.node_option', 'osd_db_devices') }}"
+    pool_devices: "{{ lookup('cairn.hci.node_option', 'pool_devices') }}"
     images: true
     mirror: "{{ lookup('cairn.hci.node_option', 'mirror') | default(omit, true) }}"
     updates: true
@@ -53,6 +54,7 @@
     upgrading: "{{ _preflight_upgrading | default(false) }}"
     adopting: "{{ _preflight_adopting | default(false) }}"
     repairing: "{{ _preflight_repairing | default('vm' in ansible_skip_tags or not ansible_run_tags | intersect(['all', 'tagged', 'vm'])) }}"
+    restoring: "{{ _preflight_restoring | default(false) }}"
     facts: false
     others: "{{ _preflight_others.results | default([]) }}"
   run_once: true
@@ -65,4 +67,4 @@
 
 - name: Fail if VMs to remove have clones
   ansible.builtin.include_tasks: clones.yml
-  when: cairn_plan.disks_absent | length > 0 and _preflight_readers | length > 0
+  when: cairn_plan.disks_absent | length > 0 and cairn_plan.ceph is not none and _preflight_readers | length > 0

@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import TRASHED
+
 from tests.lab.disks.test_guests import add_image, build
+from tests.lab.harness.basics import wait
 from tests.lab.harness.life import clear_console, shows
 from tests.lab.harness.repository import Repository
-from tests.lab.pools.kinds import KINDS, LAB, expect_on, home, note, volumes, write
+from tests.lab.pools.kinds import ANSWER_SECONDS, KINDS, LAB, expect_on, home, note, volumes, write
 
 pytestmark = LAB
 
@@ -30,7 +34,7 @@ def remove(site, *vms):
     for vm in vms:
         del hosts[vm]
     left = {name for node in site.hosts for kind in OUTSIDE for name in volumes(site.cluster, node, kind)}
-    assert not {name for name in left if name.partition(".")[0] in vms}
+    assert not {name for name in left if name.partition(".")[0] in vms and TRASHED not in name}
 
 
 def write_all(machines, vm, word):
@@ -63,6 +67,8 @@ def test_a_second_backup_from_each_kind_is_restored_into_the_next(site, machines
     for vm, (old, new) in copies.items():
         expect_on(site, vm, new)
         assert note(machines, vm) == f"second-{old.vm}"
+    # In Ceph, a VM runs while its disk is still being restored, and until then the trash refuses it.
+    wait(lambda: re.findall("Migration", site.cluster.run("node1", "rbd status vms/copy-san1.disk0")), ANSWER_SECONDS)
     remove(site, *copies)
 
 
@@ -81,7 +87,7 @@ def test_a_vm_on_all_kinds_is_restored_in_its_place_cloned_exported_and_imported
     site.succeed("vm/export", vm=MIXED, to=EXPORTS)
     declare(site, CLONE, *OUTSIDE)
     site.succeed("vm/clone", vm=MIXED, new_name=CLONE)
-    declare(site, IMPORTED, *OUTSIDE, vm_prefer=["node1"])
+    declare(site, IMPORTED, *OUTSIDE, vm_prefer=["node1"], vm_image="")
     site.succeed("vm/import", vm=IMPORTED, source=f"{EXPORTS}/{MIXED}.ova", network="lan")
     for vm in (CLONE, IMPORTED):
         expect_all(site, machines, vm, "saved")

@@ -244,7 +244,8 @@ class Cluster:
     def capacity(self, memory: int, vcpus: int) -> Capacity:
         """Return how many more VMs of a size fit, with one disk each."""
         known, room = self._watch.known, Room(self._pacemaker())
-        most, plain = capacity.Free(room, strict(known), domains(known)).most(memory, vcpus)
+        free = capacity.Free(room, strict(known), domains(known), capacity.nodes_for_pairs(known))
+        most, plain = free.most(memory, vcpus)
         seconds = self._prometheus.value(FULL)
         full = datetime.now(UTC) + timedelta(seconds=seconds) if seconds and 0 < seconds < FAR else None
         return Capacity(vms=most, without_reserve=plain, storage_full=full)
@@ -320,7 +321,7 @@ class Cluster:
         """Whether there are disks or backups of a VM with this name, which a new one would get."""
         self._complete.wait(PATIENCE)
         if self._watch.known.saved.disks is None:
-            raise Unavailable(f"Ceph has not said yet whether an earlier {vm} has left disks; try again in a minute.")
+            raise Unavailable(f"It is not known yet whether an earlier {vm} has left disks; try again in a minute.")
         return self._watch.known.saved.has(vm)
 
     # -- consoles

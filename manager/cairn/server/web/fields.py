@@ -55,6 +55,7 @@ LABELS = {
     "vm_console_log": "Log of the serial console",
     "vm_restart": "Restarts to apply changes",
     "vm_shutdown_timeout": "Seconds for a clean shutdown",
+    "vm_pair": "Pair of nodes",
     "vm_nodes": "Limited to nodes",
     "vm_start_after": "Starts after",
     "vm_machine": "Machine type",
@@ -112,6 +113,7 @@ class Field:
     titles: dict[str, str] = field(default_factory=dict)  # what people read instead of a choice
     options: dict[str, Field] = field(default_factory=dict)  # of each item, if it is a list of disks or networks
     required: bool = False
+    quota: str = ""  # what is left for it
 
     @property
     def nothing(self) -> Any:

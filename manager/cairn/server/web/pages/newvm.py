@@ -26,6 +26,7 @@ from cairn.server.web.fields import Field, vm_fields
 from cairn.server.web.firstlogin import login, user_of, without_password
 from cairn.server.web.pages.vmform import fitted
 from cairn.server.web.proposals import Answers, propose, read
+from cairn.server.web.quotas import for_new_vm
 from cairn.server.web.sizes import first_choice, first_disk, sizes
 from cairn.server.web.view import Look, View
 
@@ -103,6 +104,7 @@ def ask(view: Look, again: str = "", source: str = "", system: str = "") -> Resp
         "name": before.host or (free_name(copy.vm, declared.order) if copy else ""),
         "copy": copy,
         "groups": groups,
+        "quotas": for_new_vm(view, groups),
         "fields": fields,
         "image": _system(view, fields, system) or disk.get("image") or values.get("vm_image") or "",
         "user": user_of(values | {"vm_user": None}),
@@ -133,14 +135,13 @@ def _pools(view: View, disk: dict[str, Any]) -> dict[str, int | None]:
 
 
 def _free(view: View, disk: dict[str, Any]) -> int | None:
-    """Return the free space in the pool of a disk; None if it is unknown. Of a local one, the most on any node."""
-    node = next(iter(view.parts.inventory.declared().nodes.values()), {})
-    name = disk.get("pool") or next(iter(node.get("ceph_pools") or ["vms"]))
+    """Return the free space in the pool of a disk; None if it is unknown. That is the most on any node, or pair."""
+    name = disk.get("pool") or pools_of(view.parts.inventory.declared())[0]
     state = view.parts.cluster.state()
     free = [pool.available for pool in state.storage.pools if pool.name == name]
-    return max(
-        free + [one.free for one in state.other_pools if one.name == name and one.free is not None], default=None
-    )
+    free += [one.free for one in state.other_pools if one.name == name and one.free is not None]
+    nodes = 2 if view.parts.inventory.declared().can(name).paired else 1
+    return sorted(free)[-nodes] if len(free) >= nodes else None
 
 
 def _system(view: View, fields: dict[str, Field], image: str) -> str:

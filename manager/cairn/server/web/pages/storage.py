@@ -12,6 +12,7 @@ from cairn.errors import Missing, Unavailable
 from cairn.models import Role
 from cairn.server.access import verbs_for
 from cairn.server.guests import images
+from cairn.server.web import troubles
 from cairn.server.web.live import part
 from cairn.server.web.view import Look, View
 
@@ -69,7 +70,7 @@ def ceph(view: View) -> dict[str, Any]:
     full = None
     with suppress(Unavailable):
         full = view.parts.cluster.capacity(4 << 30, 2).storage_full
-    return {"storage": view.state.storage, "nodes": view.state.nodes, "verbs": verbs, "full": full}
+    return {"storage": view.state.storage, "nodes": view.state.nodes, "verbs": verbs, "full": full} | copies(view)
 
 
 @part("pools")
@@ -77,6 +78,12 @@ def pools(view: View) -> dict[str, Any]:
     """Show pools and OSDs."""
     replaces = any(verb.name == "replace_disk" for verb in verbs_for(view.user, view.parts))
     return {"storage": view.state.storage, "nodes": view.state.nodes, "replaces": replaces}
+
+
+@part("copies")
+def copies(view: View) -> dict[str, Any]:
+    """Show the VMs in mirrored pools that don't have two equal copies."""
+    return {"troubles": troubles.of(view.state)}
 
 
 @part("occupants", every=10)
