@@ -34,7 +34,9 @@ GET_PIP := $(patsubst %,~/.ansible/test/cache/get_pip_%.py,24_2 25_2)
 ARTIFACT := build/sanity/ansible_collections/cairn/hci
 NEWEST := build/newest
 CONSOLE := build/console
-APART := backup balance boot failover growth manager move networks nfs planning repository restore scheduler storage
+VCENTER := build/vcenter/vcenter
+SUITES += test-vmware
+APART := backup balance boot failover growth manager move networks nfs planning repository restore scheduler storage vmware
 INSTALLER_KEYS ?= $(wildcard ~/.ssh/id_*.pub)
 OURS := $(wildcard benchmarks docs installer lab manager tests/changed.py)
 export VIRTUAL_ENV := $(CURDIR)/$(VENV)
@@ -168,6 +170,12 @@ $(CONSOLE)/.stamp: tests/console/packages.py | venv $(TOOLS)
 	uv pip install -q --no-deps --target $(CONSOLE)/axe axe-playwright-python==0.1.8
 	touch $@
 
+vcenter: venv $(TOOLS) $(VCENTER) ## test the import from VMware against govmomi's simulator, without a lab
+	$(PYTEST) tests/vcenter
+
+$(VCENTER): tests/vcenter/main.go tests/vcenter/build.py | venv $(TOOLS)
+	PYTHONPATH=lab:. python tests/vcenter/build.py $@
+
 # ansible-test only works in a git repository below ansible_collections, so it tests the unpacked artifact. It would download
 # get_pip.py if it weren't in its cache; Python's ensurepip does the same offline.
 artifact: venv
@@ -264,6 +272,7 @@ test-day: venv $(CONSOLE)/.stamp ## do the 33 tasks of a working day in the cons
 test-brought: venv $(NEWEST)/.stamp $(TOOLS) ## test the installed collection on servers, an inventory and an OVA that others made
 test-adoption: venv ## test that a running Ceph with the layout of ceph-ansible is adopted
 test-ceph-ansible: venv ## test the checkout of ceph-ansible in CEPH_ANSIBLE, also on emulated nodes
+test-vmware: venv vcenter ## test the import of 20 VMs from a simulated vCenter
 test-bootstrap: venv ## test bootstrap.yml on stock servers: bad input, a lost manager
 test-resumed: venv ## test that bootstrap.yml finishes what interrupted runs have begun
 test-installer: venv ## test bootstrap.yml on machines that boot the installer by PXE; needs KVM
@@ -301,7 +310,7 @@ test-years: venv $(TOOLS) /usr/bin/hbal ## run test-release, test-night, test-se
 test-faults test-acceptance test-nodes test-data test-years:
 	$(if $(ONLY),$(LAB_TESTS) $(SELECTED) $(call folders,$(PARTS) $(ALSO)),$(RECORDED) $(MAKE) --jobs=1 $(PARTS))
 
-test-long: venv $(CONSOLE)/.stamp ## run what is long by nature: long outages, 200 VMs, 100 nodes, Debian 12 to 13
+test-long: venv $(CONSOLE)/.stamp $(VCENTER) ## run what is long by nature: long outages, 200 VMs, 100 nodes, Debian 12 to 13
 	$(RECORDED) $(LAB_TESTS) -m long --only='$(ONLY)' tests/lab
 
 passthrough-smoke: venv ## test a storage VM on one emulated node; takes half an hour
@@ -347,6 +356,8 @@ bench-restore: $(TOOLS) /usr/bin/fusermount3 ## measure the instant restore from
 
 /usr/bin/fusermount3: | $(TOOLS)
 	$(APT) update && $(APT) install --no-install-recommends fuse3
+
+bench-vmware: $(VCENTER) ## measure the copy from a simulated vCenter against curl; needs no lab
 
 bench-move: ## measure live moves of a disk; needs the lab of test-pools
 

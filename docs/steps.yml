@@ -49,6 +49,8 @@ module:
   - vm_copy_choice
   - vm_pair
   - vm_steps
+  - vsphere_import
+  - vsphere_info
   - work_info
   - xapi_vm
 filter:

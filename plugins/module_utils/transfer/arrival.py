@@ -37,6 +37,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.trash.contents import is
 from ansible_collections.cairn.hci.plugins.module_utils.units import in_brackets
 
 FOLDER = Path("/var/lib/cairn-import")
+UNITS = Path("/etc/systemd/system")
 # The metadata key with the source of an image, so that another one of the same name isn't taken for it.
 SOURCE = "cairn.imported_from"
 # It has to survive a restart of the node: without it, nobody can open the images.
@@ -75,13 +76,15 @@ class ArrivingImages(StorageResource):
     """The disks of one machine."""
 
     plural = "disks"
+    # The module of the server, and the file with what it needs to reach another host.
+    program, secret = serve.__name__, "keys.psk"
 
     def __init__(self, params: Object) -> None:
         """Keep the parameters."""
         super().__init__(params)
         self.folder = FOLDER / params["machine"]
         self.unit = f"cairn-import-{params['machine']}.service"
-        self.file = Path("/etc/systemd/system") / self.unit
+        self.file = UNITS / self.unit
         # Where Ceph fetches each image that isn't copied yet. Whoever knows the address can read the disks.
         self.urls: dict[str, str] = {}
 
@@ -214,7 +217,7 @@ class ArrivingImages(StorageResource):
         }
         (self.folder / serve.SETTINGS).write_text(json.dumps(settings))
         if key := self.key_file():
-            (self.folder / "keys.psk").write_text(key)
+            (self.folder / self.secret).write_text(key)
         self.unpack()
         self.start()
 
@@ -222,7 +225,7 @@ class ArrivingImages(StorageResource):
         """Write the disks that QEMU can't read where they are into the server's folder."""
         try:
             for item in self.wanted:
-                if item.get("pieces"):
+                if packed.is_packed(item):
                     packed.unpack(item, serve.unpacked_file(self.folder, item["name"]))
         except ResourceError:
             self.hide()
@@ -248,7 +251,7 @@ class ArrivingImages(StorageResource):
         if not unit_state(self.unit)["running"] or not (self.folder / serve.READY).exists():
             return False
         shown = json.loads((self.folder / serve.SETTINGS).read_text())["disks"]
-        keys = self.folder / "keys.psk"
+        keys = self.folder / self.secret
         if (keys.read_text() if keys.exists() else "") != self.key_file():
             return False
         if any(shown.get(name) != source for name, source in self.sources().items()):
@@ -260,7 +263,7 @@ class ArrivingImages(StorageResource):
         code = Path(code_place())
         if code.is_file():
             code = Path(shutil.copy(code, self.folder / "code.zip"))
-        (self.folder / "start.py").write_text(START.format(code=str(code), module=serve.__name__))
+        (self.folder / "start.py").write_text(START.format(code=str(code), module=self.program))
         self.file.write_text(UNIT.format(machine=self.params["machine"], folder=self.folder))
         run("systemctl", "daemon-reload")
         start_unit(self.unit)
@@ -292,11 +295,11 @@ class ArrivingImages(StorageResource):
             self.hide()
             raise
 
-    def create_linked(self, wanted: Object, port: int) -> None:
+    def create_linked(self, wanted: Object, port: int, notes: dict[str, str] | None = None) -> None:
         """Create an image that gets its data from the server."""
         settings = json.loads((self.folder / serve.SETTINGS).read_text())
         url = f"http://{in_brackets(settings['address'])}:{port}/{settings['word']}/{wanted['name']}"
-        self.storage[wanted["pool"]].filling.begin(wanted["name"], url, {SOURCE: source_name(wanted)})
+        self.storage[wanted["pool"]].filling.begin(wanted["name"], url, (notes or {}) | {SOURCE: source_name(wanted)})
 
     def copy(self, wanted: Object) -> None:
         """Copy what Ceph hasn't fetched yet; then the image no longer needs its source."""
