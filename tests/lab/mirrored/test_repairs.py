@@ -29,6 +29,8 @@ def test_a_dead_node_is_replaced(lab, site, writing):
     with survived(writing, node):
         writing.kill(node)
         await_alone(writing, primary)
+        # Or else the fence would reset the new server.
+        await_fenced(writing, node)
         lab("reinstall", node)
         site.succeed("replace_node", node=node)
     site.unchanged()
