@@ -4,9 +4,12 @@ from __future__ import annotations
 
 import os
 
+from tests.lab.harness.basics import wait
 from tests.lab.mirrored.copies import LAB, await_alone, await_fenced, nodes_of, records, survived, unpair
+from tests.lab.pools.kinds import ANSWER_SECONDS
 
 pytestmark = LAB
+UNFENCED = "crm_mon -1 | grep 'Failed Fencing Actions'"
 
 
 def test_a_disk_is_replaced(site, writing):
@@ -45,12 +48,14 @@ def test_a_node_gets_another_storage_address(site, writing):
 
 
 def test_the_copies_of_a_node_that_stays_lost_are_made_elsewhere(site, writing):
-    _primary, node = nodes_of(writing)
+    primary, node = nodes_of(writing)
     unpair(site)
     others = set(writing.nodes) - {node}
     with survived(writing, node):
         writing.kill_bmc(node)
         writing.kill(node)
+        wait(lambda: [] if writing.succeeds(primary, UNFENCED) else ["the fence has not failed"], ANSWER_SECONDS)
+        writing.run(primary, f"stonith_admin --confirm {node}")
         await_fenced(writing, node)
         site.succeed("vm/pair", node=node)
         assert list(records(writing).values()) == [[others, others]] * len(writing.guests)
