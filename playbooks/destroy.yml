@@ -28,6 +28,7 @@
         prompt: >-
           This erases every VM and every disk of cluster {{ _destroy.id }} (inventory {{ inventory_dir | basename }}).
           {{ 'Its pools in the external Ceph cluster stay as they are.' if ansible_facts.cairn_node.ceph.external else '' }}
+          {{ 'The data in storage_pools stays on their disks, shares and LUNs.' if storage_pools | default(none) is mapping else '' }}
           Type {{ _destroy.id }} to continue
       run_once: true
       register: destroy_answer

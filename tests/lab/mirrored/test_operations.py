@@ -6,7 +6,7 @@ import re
 
 from tests.lab.harness import leaks
 from tests.lab.harness.machines import Machines
-from tests.lab.mirrored.copies import LAB, survived
+from tests.lab.mirrored.copies import LAB, POOL, survived
 from tests.lab.wide.test_support import unpacked
 
 pytestmark = LAB
@@ -61,4 +61,5 @@ def test_the_cluster_is_destroyed_only_with_its_id(site, cluster):
     assert (bool(done.status), done.changed) == (True, [])
     site.succeed("destroy", destroy_cluster=re.findall(r"ID is (\w+)", done.text)[0])
     for node in site.hosts:
-        assert not cluster.succeeds(node, "pgrep '^(etcd|corosync|qemu-system)' || grep cs: /proc/drbd || vgs | grep .")
+        assert not cluster.succeeds(node, "pgrep '^(etcd|corosync|qemu-system)' || grep cs: /proc/drbd")
+        assert f"cairn-{POOL}" in cluster.run(node, "vgs")
