@@ -15,14 +15,7 @@ from tests.unit.programs import ROOT
 from tests.unit.store import Cluster
 
 from .conftest import domain
-
-
-def made(plan, stage, node="node1", *, check_mode=False):
-    return {step["module"]: step["params"] for step in steps.Steps(plan, 7, check_mode, list).of(stage, node)}
-
-
-def names(items):
-    return sorted(item["name"] for item in items)
+from .made import made, names
 
 
 def test_the_role_makes_all_stages_in_their_order():

@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import steps
 
 from ..conftest import GIB, World, put
-from ..test_vm_steps import made, names
+from ..made import made, names
 from ..test_without_ceph import FAST, NAS, RUNNING, THREE
 
 FOLDER, CD = "/var/lib/cairn/images", "base.cd.12345678"
