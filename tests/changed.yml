@@ -16,7 +16,7 @@ minutes:
   types: 2
   units: 10
   vcenter: 5
-  test: 15
+  test: 26
   test-adoption: 10
   test-api: 10
   test-backup: 60
@@ -104,6 +104,7 @@ unknown: [test-wide]
 
 # A path is a file or a folder; * stays within one name, and braces work as in a shell. Each of these rows counts.
 also:
+  - {what: erasing a node without Ceph, run: [test-mirrored], paths: [playbooks/node/erase.yml]}
   - what: plugins
     run: [sanity]
     paths: [plugins]

@@ -716,7 +716,7 @@ verbs:
   - name: destroy
     title: Destroy the cluster
     playbook: destroy.yml
-    help: Erases all data of all VMs.
+    help: Erases all VMs, and all data in Ceph. Other pools keep their data.
     page: maintenance/destroy
     role: change
     danger: true

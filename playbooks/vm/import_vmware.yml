@@ -102,6 +102,7 @@
         copied: true
       when: vmware_copies | length > 0 and not ansible_check_mode
       register: vmware_copied
+      # The lines for the inventory come first; the last task fails with this error.
       failed_when: false
 
     - name: Show the lines for the inventory

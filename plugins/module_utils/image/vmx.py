@@ -97,7 +97,7 @@ def parse_descriptor(data: bytes) -> Descriptor:
     if any("://" in name for _size, _kind, name, _offset in lines):
         raise ResourceError(VSAN)
     if not kinds or not (kinds <= {"VMFS", "FLAT"} or kinds == {"SPARSE"}):
-        raise ResourceError("is no disk of VMware that can be read; export the VM as OVA")
+        raise ResourceError("is not in a VMDK format that can be read; export the VM as OVA")
     extents = (
         Extent(int(size) * SECTOR, kind == "SPARSE", name, position(at) * SECTOR) for size, kind, name, at in lines
     )

@@ -25,15 +25,16 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import PATIENCE,
 from ansible_collections.cairn.hci.plugins.module_utils.image.xapi_values import Value
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
-# The options of a module for a VM in a pool.
-XAPI = {
+# The options of a module for the login to another hypervisor.
+LOGIN_OPTIONS = {
     "host": {"type": "str", "required": True},
     "port": {"type": "int", "default": 443},
     "user": {"type": "str", "default": "root"},
     "password": {"type": "str", "required": True, "no_log": True},
     "fingerprint": {"type": "str", "default": ""},
-    "vm": {"type": "str", "required": True},
 }
+# The options of a module for a VM in a pool.
+XAPI = LOGIN_OPTIONS | {"vm": {"type": "str", "required": True}}
 CONNECT_SECONDS = 30
 LONGEST_ANSWER = 16 * 1024**2
 SHOW_FINGERPRINT = "openssl x509 -in /etc/xensource/xapi-ssl.pem -noout -fingerprint -sha256"

@@ -24,13 +24,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.image.vmx import parse_d
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 # The options of a module for a vCenter or an ESXi host.
-VSPHERE = {
-    "host": {"type": "str", "required": True},
-    "port": {"type": "int", "default": 443},
-    "user": {"type": "str", "default": "root"},
-    "password": {"type": "str", "required": True, "no_log": True},
-    "fingerprint": {"type": "str", "default": ""},
-}
+VSPHERE = xapi.LOGIN_OPTIONS
 SHOW_FINGERPRINT = "openssl s_client -connect localhost:443 </dev/null | openssl x509 -noout -fingerprint -sha256"
 SILENCE_SECONDS = 60
 # Five wrong passwords in a short time lock the user out.

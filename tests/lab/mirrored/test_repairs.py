@@ -44,6 +44,7 @@ def test_a_node_gets_another_storage_address(site, writing):
     site.hosts[node] = site.hosts[node] | {"network_storage_address": "10.86.1.200"}
     with survived(writing):
         site.succeed("replace_node", node=node)
+    assert "10.86.1.200:" in writing.run(node, "drbdsetup show all")
     site.unchanged()
 
 

@@ -16,8 +16,9 @@ if TYPE_CHECKING:
     from cairn.server.manager import Manager
 
 log = logging.getLogger(__name__)
-RUNS = 50  # among which a batch is that has just ended; later, the pages of its VMs have the button
-PATIENCE = timedelta(hours=1)  # for a VM that no node reports
+# The VMs of a batch that is older than either limit are added with the button on their pages.
+NEWEST_RUNS_SEARCHED = 50
+WAIT_FOR_UNREPORTED_VMS = timedelta(hours=1)
 
 
 class Batches:
@@ -29,8 +30,8 @@ class Batches:
 
     def look(self) -> None:
         """Look at each batch that has ended."""
-        for run in self.parts.runs.list(limit=RUNS):
-            recent = run.ended is not None and run.ended + PATIENCE > datetime.now(UTC)
+        for run in self.parts.runs.list(limit=NEWEST_RUNS_SEARCHED):
+            recent = run.ended is not None and run.ended + WAIT_FOR_UNREPORTED_VMS > datetime.now(UTC)
             if run.verb == BATCH and recent and run.id not in self.done and self._adopt(run):
                 self.done.add(run.id)
 

@@ -118,7 +118,7 @@ SECOND = 'scsi0:2.present = "TRUE"\nscsi0:2.fileName = '
         ("", FLAT.replace("2048", "2049"), "'a-flat.vmdk' truncated"),
         ("", FLAT.replace("VMFS", "SPARSE"), "'a-flat.vmdk' damaged"),
         ("", FLAT.replace("a-flat.vmdk", "../outside"), "lacks '../outside'"),
-        ("", "nothing", "is no disk of VMware"),
+        ("", "nothing", "is not in a VMDK format"),
         (f'{SECOND}"b.vmdk"', FLAT, "'b.vmdk', which is missing"),
         (f'{SECOND}"/vmfs/volumes/two/a/a.vmdk"', FLAT, "has the name of another disk"),
         ('scsi0:0.sharing = "multi-writer"', FLAT, "is shared"),

@@ -53,7 +53,7 @@ UNCLAIMED = {
 ABOUT_VMS = ("backup", "libvirt", "mirror", "pacemaker", "rbd", "restore", "snapshot", "transfer", "trash")
 NO_CLAIM = {
     "Migrations": "it only asks for them, and the service claims each VM",
-    **dict.fromkeys(("ArrivingImages", "ArrivingVm"), "their VM does not exist yet"),
+    **dict.fromkeys(("ArrivingImages", "ArrivingVm"), "made before their VM; then the cluster's lock is held"),
     "SecureBootCertificates": "one write, which it refuses if anybody has the image open",
     **dict.fromkeys(("CephMirrors", "CibElements", "ClusterNodes", "LibvirtSecret", "TlsCertificate"), "not of a VM"),
 }

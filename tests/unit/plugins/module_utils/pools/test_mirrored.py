@@ -124,6 +124,16 @@ def test_the_state_of_our_devices_is_read_from_the_kernel() -> None:
     assert drbd.parse_links(SHOWN) == {NUMBER: drbd.Link(next(ends), next(ends), two_primaries=True)}
 
 
+def test_erasing_a_node_takes_only_our_resources_down(monkeypatch):
+    """drbdsetup of DRBD 8.4 has no "down all", and device 0 is somebody else's."""
+    calls = []
+    monkeypatch.setattr(drbd, "_proc", lambda: PROC)
+    monkeypatch.setattr(drbd, "setup", lambda *words: calls.append(words))
+    monkeypatch.setattr("sys.argv", ["cairn-mirrored", "down"])
+    assert mirrored.main() == 0
+    assert calls == [("down", f"cairn-{number}") for number in (11000, 11001, 11002)]
+
+
 def test_an_error_does_not_show_the_secret(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(drbd, "SETUP", "false")
     with pytest.raises(ResourceError) as failed:
