@@ -16,6 +16,8 @@ import importlib
 import json
 import subprocess
 import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree
@@ -82,6 +84,19 @@ def running_domain(connection: Any, name: str) -> Any:
 
 
 # -- Ceph
+
+
+@contextmanager
+def as_os_error(base: type[Exception], timeout: type[Exception]) -> Iterator[None]:
+    """Turn the errors of a binding into OSError and TimeoutError, with their words and numbers."""
+    try:
+        yield
+    except OSError:
+        raise
+    except base as error:
+        failure = (TimeoutError if isinstance(error, timeout) else OSError)(str(error))
+        failure.errno = getattr(error, "errno", None)
+        raise failure from error
 
 
 def read_only_image(binding: Any, ioctx: Any, name: str | None, **options: Any) -> Any:

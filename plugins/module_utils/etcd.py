@@ -12,16 +12,19 @@ from __future__ import annotations
 
 import base64
 import errno
-import http.client
+import importlib
 import json
 import os
-import ssl
 import time
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import Any, NamedTuple, TypedDict
+from typing import TYPE_CHECKING, Any, NamedTuple, TypedDict
 from urllib.parse import quote
+
+if TYPE_CHECKING:
+    from http.client import HTTPSConnection
+    from ssl import SSLContext
 
 # The role etcd writes it once the store serves. A node has it only if its cluster has no Ceph.
 SETTINGS = Path("/etc/cairn/etcd.json")
@@ -150,9 +153,15 @@ def table_key(home: str, table: str, rest: str) -> str:
     return f"{ROOT}/homes/{quote(home, safe='')}/{quote(table, safe='')}/{rest}"
 
 
-def tls_context() -> ssl.SSLContext:
+def https() -> tuple[Any, Any]:
+    """Import http.client and ssl. That takes longer than all else that a failover imports, and Ceph needs neither."""
+    return importlib.import_module("http.client"), importlib.import_module("ssl")
+
+
+def tls_context() -> SSLContext:
     """Trust only the cluster's authority, and show this node's certificate. Raise OSError if a file is unusable."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    _http, ssl = https()
+    context: SSLContext = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     try:
         context.load_verify_locations(TRUSTED)
         context.load_cert_chain(IDENTITY)
@@ -163,6 +172,7 @@ def tls_context() -> ssl.SSLContext:
 
 def is_distrust(error: Exception | None) -> bool:
     """Whether this node and a member don't accept each other's certificates."""
+    _http, ssl = https()
     return isinstance(error, ssl.SSLError) and any(word in str(error.reason) for word in ("CERTIFICATE", "UNKNOWN_CA"))
 
 
@@ -176,7 +186,8 @@ class Client:
     def __init__(self, seconds: float, addresses: Sequence[str] = ()) -> None:
         """Without `addresses`, each new connection looks up the members, so a daemon follows their changes."""
         self.seconds, self._addresses = seconds, list(addresses)
-        self._idle: list[http.client.HTTPSConnection] = []
+        self._idle: list[HTTPSConnection] = []
+        self._http, _ssl = https()
 
     def close(self) -> None:
         """Close the connections. The next call opens a new one."""
@@ -184,13 +195,14 @@ class Client:
             while True:
                 self._idle.pop().close()
 
-    def _connection(self) -> http.client.HTTPSConnection:
+    def _connection(self) -> HTTPSConnection:
         with suppress(IndexError):
             return self._idle.pop()
         address = min(self._addresses or member_addresses(), key=lambda one: FAILED_AT.get(one, 0))
-        return http.client.HTTPSConnection(address, CLIENT_PORT, context=tls_context())
+        connection: HTTPSConnection = self._http.HTTPSConnection(address, CLIENT_PORT, context=tls_context())
+        return connection
 
-    def _post(self, connection: http.client.HTTPSConnection, path: str, body: bytes, seconds: float) -> Message:
+    def _post(self, connection: HTTPSConnection, path: str, body: bytes, seconds: float) -> Message:
         """Ask one member once."""
         connection.timeout = seconds
         if connection.sock:
@@ -198,7 +210,7 @@ class Client:
         connection.request("POST", f"/v3/{path}", body, {} if path == "maintenance/status" else NEEDS_LEADER)
         response = connection.getresponse()
         answer: Message = json.loads(response.read())
-        if response.status == http.client.OK and "error" not in answer:
+        if response.status == self._http.OK and "error" not in answer:
             return answer
         # A stream, such as that which renews a lease, wraps its errors.
         details = answer["error"] if isinstance(answer.get("error"), dict) else answer
@@ -220,7 +232,7 @@ class Client:
             except Refused:
                 connection.close()
                 raise
-            except (OSError, ValueError, http.client.HTTPException) as error:
+            except (OSError, ValueError, self._http.HTTPException) as error:
                 connection.close()
                 self.close()
                 FAILED_AT[connection.host] = time.monotonic()

@@ -146,7 +146,7 @@ def needed(path: Path, found: set[str]) -> set[str]:
     ("program", "shared"),
     [
         *((f"agent.{name}", ["basics.py", "etcd.py"]) for name in ("fence_cairn_storage", "guard", "power", "tpm")),
-        ("agent.lookout", ["basics.py"]),
+        ("agent.lookout", ["basics.py", "etcd.py"]),
         ("agent.fence_cairn_bmc", []),
         ("node.redfish", ["node/redfish.py"]),
     ],

@@ -16,8 +16,14 @@ from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree
 
-from ansible_collections.cairn.hci.plugins.module_utils.agent.ceph_mark import as_os_error
-from ansible_collections.cairn.hci.plugins.module_utils.basics import GUESTS, ceph_client, lock_holders, rados, rbd
+from ansible_collections.cairn.hci.plugins.module_utils.basics import (
+    GUESTS,
+    as_os_error,
+    ceph_client,
+    lock_holders,
+    rados,
+    rbd,
+)
 
 # In the command line of a QEMU that has a disk in Ceph.
 DRIVER = b'"driver":"rbd"'

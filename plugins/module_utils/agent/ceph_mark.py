@@ -5,13 +5,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.agent.epochs import Epochs, client_options
 from ansible_collections.cairn.hci.plugins.module_utils.basics import (
     FENCE,
+    as_os_error,
     ask,
     ceph_client,
     external_settings,
@@ -21,19 +22,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.basics import (
 
 # By default, a blocklist entry expires after an hour, but a node may be away for longer.
 FOR_EVER = 10 * 365 * 86400.0
-
-
-@contextmanager
-def as_os_error(base: type[Exception], timeout: type[Exception]) -> Iterator[None]:
-    """Turn the errors of a binding into OSError and TimeoutError, with their words and numbers."""
-    try:
-        yield
-    except OSError:
-        raise
-    except base as error:
-        failure = (TimeoutError if isinstance(error, timeout) else OSError)(str(error))
-        failure.errno = getattr(error, "errno", None)
-        raise failure from error
 
 
 def load() -> None:
@@ -51,9 +39,10 @@ class Blocklist:
 
     def __init__(self, seconds: int, *, persistent: bool) -> None:
         """Read the configuration."""
-        options = {"mon_client_hunt_interval_max_multiple": "1"} if persistent else {}
+        options = {"mon_client_hunt_interval_max_multiple": "1", **client_options()} if persistent else {}
         with as_os_error(rados.Error, rados.TimedOut):
             self._ceph = ceph_client(FENCE, seconds, **options)
+        self._epochs = Epochs(self._ceph, seconds)
 
     def __enter__(self) -> Blocklist:
         """Connect."""
@@ -71,7 +60,7 @@ class Blocklist:
 
     def close(self) -> None:
         """End the threads and close the files of the client."""
-        self._ceph.shutdown()
+        self._epochs.close()
 
     def keepers(self) -> int:
         """Count the monitors."""
@@ -83,13 +72,17 @@ class Blocklist:
             return ask(self._ceph, **command)
 
     def marked(self, address: str, *, often: bool = False) -> bool:
-        """Read the blocklist. An external cluster may have thousands of OSDs, so its whole map is not read often."""
-        if not (often and external_settings()):
-            return entry(address) in self._ask(prefix="osd dump")["blocklist"]
-        # As text, because its JSON is invalid in some releases.
+        """Read the blocklist, if it may have changed."""
         with as_os_error(rados.Error, rados.TimedOut):
-            output = mon_command(self._ceph, prefix="osd blocklist ls")
-        return entry(address) in [line.partition(" ")[0] for line in output.decode().splitlines()]
+            return entry(address) in self._epochs.read(lambda: self._entries(often=often))
+
+    def _entries(self, *, often: bool) -> Collection[str]:
+        """An external cluster may have thousands of OSDs, so its whole map is not read often."""
+        if not (often and external_settings()):
+            return list(self._ask(prefix="osd dump")["blocklist"])
+        # As text, because its JSON is invalid in some releases.
+        output = mon_command(self._ceph, prefix="osd blocklist ls")
+        return [line.partition(" ")[0] for line in output.decode().splitlines()]
 
     def mark(self, address: str, daemons: Collection[str]) -> None:
         """Blocklist the node's clients and mark its OSDs dead, in parallel, because each takes the monitors a round.

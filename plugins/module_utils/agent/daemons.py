@@ -17,7 +17,8 @@ from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.module_utils.agent.elections import ADMIN_SOCKETS, ask_own
+from ansible_collections.cairn.hci.plugins.module_utils.agent.admin_socket import ask_own
+from ansible_collections.cairn.hci.plugins.module_utils.agent.elections import ADMIN_SOCKETS
 
 OSDS, DEVICES = Path("/var/lib/ceph/osd"), Path("/sys/dev/block")
 # Seconds between two looks, and after which a connection is tried again.

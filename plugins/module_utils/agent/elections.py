@@ -8,25 +8,26 @@ twice their lease, which is long enough for differing clocks and slow disks, and
 election takes a second, in which Pacemaker prepares the fencing.
 
 Monitors that need longer than that second, because their disks or processors are overloaded, would elect for ever. So
-a monitor whose elections keep failing gets longer timeouts for a while.
+a monitor whose elections keep failing gets longer timeouts for a while. The election without a lost node always begins
+with the short one.
 """
 
 from __future__ import annotations
 
 import contextlib
 import json
-import socket
 import time
 from collections import deque
 from collections.abc import Collection
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.agent.admin_socket import ask_own
 from ansible_collections.cairn.hci.plugins.module_utils.agent.ceph_mark import entry
 from ansible_collections.cairn.hci.plugins.module_utils.agent.membership import configured
 from ansible_collections.cairn.hci.plugins.module_utils.basics import say
 
-ADMIN_SOCKETS, MONITOR, ADMIN_SECONDS = Path("/run/ceph"), "ceph-mon.*.asok", 10.0
+ADMIN_SOCKETS, MONITOR = Path("/run/ceph"), "ceph-mon.*.asok"
 # How long a monitor waits for the others. Not mon_lease itself: a leader with a longer one than the others would renew
 # it too late for them.
 PATIENT = {"mon_election_timeout": "10", "mon_lease_ack_timeout_factor": "10", "mon_accept_timeout_factor": "10"}
@@ -34,15 +35,6 @@ PATIENT = {"mon_election_timeout": "10", "mon_lease_ack_timeout_factor": "10", "
 SINCE, PATIENT_SECONDS = Path("/run/cairn/patient"), 900.0
 # Seconds between two looks, the number of looks that count, and the elections in them that are too many.
 LOOK, LOOKS, ELECTIONS = 2.0, 15, 5
-
-
-def ask_own(admin_socket: Path, command: str, **arguments: object) -> str:
-    """Run a command on the admin socket of this node's monitor, even without a quorum. Skip the size (4 bytes)."""
-    with socket.socket(socket.AF_UNIX) as connection:
-        connection.settimeout(ADMIN_SECONDS)
-        connection.connect(str(admin_socket))
-        connection.sendall(json.dumps({"prefix": command, "format": "json", **arguments}).encode() + b"\0")
-        return connection.makefile("rb").read()[4:].decode()
 
 
 def addresses(members: Collection[int]) -> set[str]:
@@ -59,10 +51,19 @@ def voters_at(status: dict[str, Any], lost: Collection[str]) -> bool:
 
 
 def elect_without(lost: Collection[int]) -> None:
-    """Trigger an election through this node's monitor, if it has one, unless the lost nodes have left the quorum."""
+    """Trigger an election without some members of Corosync."""
+    elect_away_from(addresses(lost))
+
+
+def elect_away_from(lost: Collection[str]) -> None:
+    """Trigger an election through this node's monitor, if it has one, unless none at these addresses still votes."""
     for admin_socket in ADMIN_SOCKETS.glob(MONITOR):
         try:
-            if voters_at(json.loads(ask_own(admin_socket, "mon_status")), addresses(lost)):
+            status = json.loads(ask_own(admin_socket, "mon_status"))
+            if voters_at(status, lost) or (SINCE.exists() and status["state"] == "electing"):
+                if SINCE.exists():
+                    # A monitor that has restarted since would give up on this one's candidacy, again and again.
+                    ask_own(admin_socket, "config unset", var="mon_election_timeout")
                 ask_own(admin_socket, "quorum enter")
         except OSError as error:
             say(f"{admin_socket}: {error}; the monitors will hold the election themselves")
@@ -77,16 +78,25 @@ def endless(seen: Collection[int]) -> bool:
     return len(set(epochs)) >= ELECTIONS and len(epochs) > len(seen) / 2
 
 
-def look(admin_socket: Path, seen: deque[int]) -> None:
-    """Check a monitor once, and change its timeouts if need be. They last until it restarts."""
+def election(admin_socket: Path, seen: deque[int], counted: dict[str, int]) -> int:
+    """The epoch of the monitor's current election, or 0. Its status is audited, so its counter is asked first."""
+    count = json.loads(ask_own(admin_socket, "perf dump", logger="mon", counter="num_elections"))["mon"]
+    if count == counted and not (seen and seen[-1]):
+        return 0
     status = json.loads(ask_own(admin_socket, "mon_status"))
-    seen.append(status["election_epoch"] if status["state"] == "electing" else 0)
+    counted |= count
+    return int(status["election_epoch"]) if status["state"] == "electing" else 0
+
+
+def look(admin_socket: Path, seen: deque[int], counted: dict[str, int]) -> None:
+    """Check a monitor once, and change its timeouts if need be. They last until it restarts."""
+    seen.append(election(admin_socket, seen, counted))
     if endless(seen):
         SINCE.touch()
         for name, value in PATIENT.items():
             ask_own(admin_socket, "config set", var=name, val=[value])
         seen.clear()
-        say("The monitors elect again and again, so this one gets more time. Failovers are slower now.")
+        say("The monitors elect again and again, so this one gets more time.")
     elif SINCE.exists() and time.time() - SINCE.stat().st_mtime > PATIENT_SECONDS:
         for name in PATIENT:
             ask_own(admin_socket, "config unset", var=name)
@@ -96,10 +106,10 @@ def look(admin_socket: Path, seen: deque[int]) -> None:
 
 def watch() -> None:
     """Look after this node's monitor for ever, whenever it has one."""
-    seen = deque[int](maxlen=LOOKS)
+    seen, counted = deque[int](maxlen=LOOKS), dict[str, int]()
     while True:
         for admin_socket in ADMIN_SOCKETS.glob(MONITOR):
             # One that is slow, starts or stops may not answer, or with an error.
             with contextlib.suppress(OSError, ValueError, KeyError):
-                look(admin_socket, seen)
+                look(admin_socket, seen, counted)
         time.sleep(LOOK)

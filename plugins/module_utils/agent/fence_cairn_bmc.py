@@ -9,6 +9,8 @@ then, and only ends this process. A child process carries on.
 Nor do they wait for a BMC that fence_cairn_storage has just asked in vain. And a server that is still booting is left
 on. In both cases this agent fails, and the next level fences the node.
 
+A node whose BMC has just said that it is off is not switched off again: it can't have been given a VM since.
+
 Whoever has powered a node off also powers it on again, and nobody waits for that. The metadata hides `on` from
 Pacemaker, which asks only one node for it, even one that it has just fenced (its daemons/fenced/fenced_remote.c).
 
@@ -29,7 +31,7 @@ import sys
 import syslog
 import time
 from collections.abc import Callable
-from contextlib import closing
+from contextlib import closing, suppress
 
 # Imported when it is needed: TLS and HTTP take longer to load than all the rest, and VMs wait for this agent.
 REDFISH = "ansible_collections.cairn.hci.plugins.module_utils.node.redfish"
@@ -43,6 +45,9 @@ REPEAT = ("-N", "2", "-R", "30")
 OFF, FAILED = 2, 1
 # The attribute in which fence_cairn_storage leaves its advice (silence.py), and the seconds for which that holds.
 ADVICE, ADVICE_SECONDS = "cairn-fence-{node}", 10.0
+# Has the time of the last question that a node's BMC has answered with `off`, by the monotonic clock. That holds for
+# fewer seconds than any server needs to boot, lift its fence and join the cluster.
+SEEN_OFF, OFF_SECONDS = "/run/cairn/off-{node}", 5.0
 METADATA = """<?xml version="1.0" ?>
 <resource-agent name="fence_cairn_bmc" shortdesc="Powers a node off and on through its BMC">
 <longdesc>Controls a BMC with IPMI or Redfish. A node that is powered off is always powered on again, even after
@@ -193,8 +198,25 @@ def advice(given: dict[str, str]) -> str:
     return next((str(word) for word, when in found if abs(time.time() - int(when)) < ADVICE_SECONDS), "")
 
 
+def note_off(node: str, asked: float) -> None:
+    """Write down that a node was off."""
+    with suppress(OSError), open(SEEN_OFF.format(node=node), "w", encoding="ascii") as file:
+        file.write(str(asked))
+
+
+def just_off(node: str) -> bool:
+    """Whether a node was off a moment ago."""
+    try:
+        with open(SEEN_OFF.format(node=node), encoding="ascii") as file:
+            return 0 <= time.monotonic() - float(file.read()) < OFF_SECONDS
+    except (OSError, ValueError):
+        return False
+
+
 def fence(given: dict[str, str]) -> int:
     """Power the node off and on again, or leave it to the next level; return the agent's exit status."""
+    if "plug" in given and just_off(given["plug"]):
+        return act(given, "on")
     advised, caller = advice(given), os.getpid()
     child = apart(lambda: on(given) if advised == "booting" else off(given, caller))
     if advised:
@@ -211,7 +233,10 @@ def act(given: dict[str, str], action: str) -> int:
         return 0
     if action in {"off", "reboot"}:
         return fence(given)
+    asked = time.monotonic()
     state = ask(given, "status", float(given.get("patience", "20")))
+    if state == "off" and "plug" in given:
+        note_off(given["plug"], asked)
     if state not in {"on", "off"}:
         print(f"the BMC at {given['ip']} port {given['ipport']} does not report its node's state", file=sys.stderr)
         return FAILED

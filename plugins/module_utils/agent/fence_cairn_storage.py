@@ -94,8 +94,8 @@ def act(action: str, node: str, patience: float) -> int:
         fence(node, patience, alone=action == "reboot")
         return 0
     with marks(PATIENCE) as fences:
-        # Of the other actions, only the answer as such counts.
-        off = fences.marked(settings()["nodes"][node]["storage"] if action == "status" else "")
+        # For the other actions, it is enough that the key lets this node connect.
+        off = action == "status" and fences.marked(settings()["nodes"][node]["storage"])
     return 2 if off else 0
 
 

@@ -24,6 +24,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.agent.partition import L
 
 # The rounds after which a probe is missing. A full queue drops large packets first, so they get more.
 ROUNDS = {STORAGE: 6, MANAGEMENT: 6, LARGE: 16}
+# The rounds without any packet after which a node may have lost its power. One can be empty by chance.
+SILENT = 2
 # The rounds for which a report counts. Fewer, so that the last words of a dead node don't blame a link.
 CURRENT = 4
 # The rounds that a node gets to find all others again, after it has heard none. ARP asks once a second.
@@ -117,6 +119,11 @@ class Links:
             ]
             for probe, rounds in ROUNDS.items()
         }
+
+    def silent(self) -> list[str]:
+        """The nodes from which nothing arrives, or that have never been heard."""
+        last = {peer: max(self._heard[network, peer] for network in self.own) for peer in self.peers}
+        return [peer for peer, heard in last.items() if not heard or self.round - heard >= SILENT]
 
     def alone(self) -> bool:
         """Whether this node hears no other, or has only just begun to."""

@@ -5,6 +5,7 @@
 
 links.py probes the links and daemons.py the daemons. partition.py decides, steering.py acts, and causes.py says why.
 Nothing here is needed for safety: it only turns a partial fault into a whole one, which Ceph and Pacemaker handle.
+It is also the first to miss a node that has lost its power; see unpowered.py.
 """
 
 from __future__ import annotations
@@ -34,6 +35,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.agent.partition import (
     decide,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.agent.processes import guests
+from ansible_collections.cairn.hci.plugins.module_utils.agent.unpowered import Unpowered
 from ansible_collections.cairn.hci.plugins.module_utils.basics import FENCE, execute
 
 SETTINGS = Path("/usr/local/lib/cairn/lookout.json")
@@ -135,6 +137,7 @@ class Lookout:
         self.memory, self.causes = steering.Memory(), Causes()
         self.storage = steering.Storage(self.memory)
         self.interfaces = {network: interface(address) for network, address in links.own.items()}
+        self.unpowered = Unpowered(name, self.nodes)
         self.guests = 0
         self.reports: dict[str, Report] = {}
         aside, outside = (frozenset([name] if self.memory.values.get(key) else []) for key in ("aside", "outside"))
@@ -147,6 +150,7 @@ class Lookout:
         self._disturbed = False
         # The nodes to which Ceph's connections have stalled.
         self._stalled: set[str] = set()
+        self._off: set[str] = set()
         links.worked |= set(map(tuple, self.memory.values.get("worked", ())))
 
     def addresses(self, names: Collection[str]) -> list[str]:
@@ -174,11 +178,13 @@ class Lookout:
             needed=osds.needed(osdmap),
             detour=bool(osdmap["osds"]) and osds.allows_detour(osdmap, [one["osds"][0] for one in self.nodes.values()]),
             aside=bool(self._rules),
+            off=sorted(self.unpowered.off),
         )
 
     def look(self) -> None:
         """One round. Raise OSError if this node no longer has the addresses of its settings."""
         self.links.receive()
+        self.unpowered.notice(self.links.silent())
         self.own.look(self.storage.map)
         report = self.report(self.links.mtu())
         self.links.send(report)
@@ -219,13 +225,17 @@ class Lookout:
             self._disturbed = True
 
     def reconnect(self) -> None:
-        """Reset the connections with the nodes that this one reaches again, after a detour or after one was aside."""
+        """Reset the connections with the nodes that this one reaches again, after a detour or after one was aside.
+
+        Also those with a node that is off, because clients would wait seconds for its monitor.
+        """
+        off = {name for report in self.reports.values() for name in report.off}.intersection(self.links.silent())
         involved = self.verdict.aside | self.verdict.detour
         cut = set(self.links.peers) if self.name in self.verdict.aside else set(self.verdict.aside)
         cut |= self.verdict.detour - {self.name} if self.name in involved else set()
-        if back := self._stalled - cut:
-            steering.reconnect(self.addresses(back))
-        self._stalled = cut
+        if reset := (self._stalled - cut) | (off - self._off):
+            steering.reconnect(self.addresses(reset))
+        self._stalled, self._off = cut, off
 
     def remember(self) -> None:
         """Save what a later process needs. Not in the rounds, because the system disk may be slow."""

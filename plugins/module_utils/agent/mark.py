@@ -58,5 +58,7 @@ def marks(seconds: int, *, persistent: bool = False) -> Marks:
 
 def prepare() -> None:
     """Load the code that the first connection needs."""
-    if not etcd.in_use():
+    if etcd.in_use():
+        etcd.https()
+    else:
         load()

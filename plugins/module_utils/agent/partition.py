@@ -52,6 +52,8 @@ class Report:
     needed: int = 2
     detour: bool = False
     aside: bool = False
+    # The silent nodes whose BMCs have told it that they are off.
+    off: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)

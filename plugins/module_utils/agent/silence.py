@@ -21,6 +21,7 @@ import time
 from collections.abc import Collection
 
 from ansible_collections.cairn.hci.plugins.module_utils.agent import membership
+from ansible_collections.cairn.hci.plugins.module_utils.agent.fence_cairn_bmc import just_off
 from ansible_collections.cairn.hci.plugins.module_utils.agent.membership import NEVER, Membership
 from ansible_collections.cairn.hci.plugins.module_utils.basics import answer_xml, attempt, pacemaker_status
 
@@ -68,14 +69,16 @@ class Power:
     """
 
     def __init__(self, node: str) -> None:
-        """Ask for the first time."""
+        """Ask for the first time, unless it has just told another program of this node that the power is off."""
+        self._off = just_off(node)
         query = ("cibadmin", "--query", "--xpath", f"//primitive[@id='fence-bmc-{node}']")
-        found = answer_xml(*query, seconds=PATIENCE).iterfind("instance_attributes/nvpair")
+        found = () if self._off else answer_xml(*query, seconds=PATIENCE).iterfind("instance_attributes/nvpair")
         pairs = [(one.attrib["name"], one.attrib["value"]) for one in found]
-        self.known, self.answered = bool(pairs), False
-        self._question = "".join(f"{name}={value}\n" for name, value in [*pairs, ("action", "status")]).encode()
+        self.known, self.answered = self._off or bool(pairs), self._off
+        self._question = "".join(
+            f"{name}={value}\n" for name, value in [*pairs, ("plug", node), ("action", "status")]
+        ).encode()
         self._first = self._due = time.monotonic()
-        self._off = False
         self._agent: subprocess.Popen[bytes] | None = None
         self.off()
 

@@ -10,22 +10,20 @@ import json
 import os
 import threading
 import time
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.agent import osds
-from ansible_collections.cairn.hci.plugins.module_utils.agent.elections import (
-    ADMIN_SOCKETS,
-    MONITOR,
-    ask_own,
-    voters_at,
-)
+from ansible_collections.cairn.hci.plugins.module_utils.agent.admin_socket import ask_own
+from ansible_collections.cairn.hci.plugins.module_utils.agent.elections import ADMIN_SOCKETS, MONITOR, voters_at
+from ansible_collections.cairn.hci.plugins.module_utils.agent.epochs import Epochs, client_options
 from ansible_collections.cairn.hci.plugins.module_utils.basics import FENCE, ask, ceph_client, execute, rados, say
 
 MEMORY = Path("/var/lib/cairn-lookout/memory.json")
 # Seconds to connect, and less for each command.
-CONNECT, HASTE = 3, {"rados_mon_op_timeout": "2", "mon_client_hunt_interval": "0.5"}
+CONNECT, COMMAND = 3, 2
+HASTE = {"rados_mon_op_timeout": str(COMMAND), "mon_client_hunt_interval": "0.5"}
 # Seconds after which the map is read again, and the failures in a row after which the connection is replaced.
 FRESH, FAILURES = 2.0, 3
 CEPH_PORTS, COROSYNC_PORTS = "{ 3300, 6789, 6800-7568 }", "5405-5412"
@@ -108,32 +106,37 @@ class Storage:
         """Begin with an empty map."""
         self.map: osds.Map = {"osds": [], "pools": [], "pg_temp": [], "flags_set": []}
         self._memory = memory
-        self._ceph: rados.Rados | None = None
+        self._epochs: Epochs | None = None
         self._read, self._failures = 0.0, 0
 
-    def _ask(self, **command: Any) -> Any:
-        """Run a command. Raise OSError if it fails."""
+    def _connected(self, work: Callable[[Epochs], Any]) -> Any:
+        """Do something with the connection. Raise OSError if it fails."""
         try:
-            if self._ceph is None:
+            if self._epochs is None:
                 self._failures = FAILURES
-                self._ceph = ceph_client(FENCE, CONNECT, **HASTE)
-                self._ceph.connect()
-            answer = ask(self._ceph, **command)
+                self._epochs = Epochs(ceph_client(FENCE, CONNECT, **HASTE, **client_options()), COMMAND)
+                self._epochs.ceph.connect()
+            answer = work(self._epochs)
         except (rados.Error, OSError) as error:
             self._failures += 1
-            if self._ceph and self._failures >= FAILURES:
+            if self._epochs and self._failures >= FAILURES:
                 # In a separate thread, because it may hang.
-                threading.Thread(target=self._ceph.shutdown, daemon=True).start()
-                self._ceph = None
+                threading.Thread(target=self._epochs.close, daemon=True).start()
+                self._epochs = None
             raise OSError(str(error)) from error
         self._failures = 0
         return answer
 
+    def _ask(self, **command: Any) -> Any:
+        return self._connected(lambda epochs: ask(epochs.ceph, **command))
+
+    def _current(self) -> Any:
+        return self._connected(lambda epochs: epochs.read(lambda: ask(epochs.ceph, prefix="osd dump")))
+
     def refresh(self, seconds: float = FRESH) -> None:
         """Read the map, unless it is younger than that or unchanged. It has a kilobyte for each OSD."""
         if time.monotonic() - self._read >= seconds:
-            if self._ask(prefix="osd stat")["epoch"] != self.map.get("epoch"):
-                self.map = self._ask(prefix="osd dump")
+            self.map = self._current()
             self._read = time.monotonic()
 
     def mark_down(self, ids: Collection[int], addresses: Collection[str]) -> None:

@@ -81,6 +81,19 @@ def test_the_monitors_elect_when_one_of_them_is_lost(
     assert found == asked
 
 
+@pytest.mark.parametrize(
+    ("state", "quorum", "elects"), [("peon", [0, 1], True), ("electing", [], True), ("peon", [0], False)]
+)
+def test_a_patient_monitor_elects_as_fast_as_the_others_when_a_node_is_lost(
+    elections: ModuleType, tmp_path: Path, state: str, quorum: list[int], elects: bool
+) -> None:
+    status = {"state": state, "quorum": quorum, "monmap": {"mons": [{"rank": 1, "public_addr": "10.10.0.2:6789/0"}]}}
+    found = serve(tmp_path / "ceph-mon.node1.asok", {"mon_status": status})
+    elections.SINCE.touch()
+    elections.elect_without({2})
+    assert found[1:] == ["config unset mon_election_timeout", "quorum enter"] * elects
+
+
 def test_a_monitor_that_does_not_answer_is_no_error(
     elections: ModuleType, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -106,17 +119,27 @@ def test_which_elections_are_endless(elections: ModuleType, seen: list[int], end
 
 def test_a_slow_monitor_gets_more_time_for_a_while(elections: ModuleType, tmp_path: Path) -> None:
     path, status, seen = tmp_path / "ceph-mon.node1.asok", dict[str, Any](), deque[int](maxlen=elections.LOOKS)
-    asked = serve(path, {"mon_status": status})
+    counted, counter = dict[str, int](), {"num_elections": 1}
+    asked = serve(path, {"mon_status": status, "perf dump": {"mon": counter}})
 
     def changes(state: str, *epochs: int) -> list[str]:
         asked.clear()
         for epoch in epochs:
             status.update(state=state, election_epoch=epoch)
-            elections.look(path, seen)
-        return [one for one in asked if one != "mon_status"]
+            elections.look(path, seen, counted)
+        return [one for one in asked if one not in {"mon_status", "perf dump"}]
 
     assert changes("electing", 1, 3, 5, 7) == []
     assert "config set mon_election_timeout 10" in changes("electing", 9)
     assert changes("peon", 10, 10) == []
     os.utime(elections.SINCE, (0, 0))
     assert changes("peon", 10, 10) == [f"config unset {name}" for name in elections.PATIENT]
+
+
+def test_a_calm_monitor_is_asked_nothing_that_it_audits(elections: ModuleType, tmp_path: Path) -> None:
+    path, counter, seen, counted = tmp_path / "ceph-mon.node1.asok", {}, deque(), {}
+    asked = serve(path, {"mon_status": {"state": "peon"}, "perf dump": {"mon": counter}})
+    for count in (4, 4, 4, 5, 5):
+        counter["num_elections"] = count
+        elections.look(path, seen, counted)
+    assert asked.count("mon_status") == 2

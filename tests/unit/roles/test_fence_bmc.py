@@ -19,9 +19,11 @@ SECONDS = 10.0
 
 
 @pytest.fixture
-def agent() -> ModuleType:
+def agent(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> ModuleType:
     """Import the agent as a module."""
-    return load_program(AGENT)
+    found = load_program(AGENT)
+    monkeypatch.setattr(found, "SEEN_OFF", f"{tmp_path}/off-{{node}}")
+    return found
 
 
 class Bmc:
@@ -62,6 +64,22 @@ def test_off_is_followed_by_on(agent: ModuleType, tmp_path: Path, monkeypatch: p
     monkeypatch.setattr(agent, "ask", bmc)
     assert os.waitpid(begin(agent, "off"), 0)[1] == 0
     assert wait(lambda: bmc.asked() == ["off", "status", "on", "status"], SECONDS, pause=0.01)
+
+
+@pytest.mark.parametrize(
+    "case",
+    [("node1", "off", 60, True), ("node1", "off", 0, False), ("node1", "on", 60, False), ("node2", "off", 60, False)],
+)
+def test_only_a_node_that_has_just_been_off_is_not_switched_off(agent, tmp_path, monkeypatch, case):
+    node, state, seconds, skipped = case
+    bmc = Bmc(tmp_path / "log", state=state)
+    bmc.ready.touch()
+    monkeypatch.setattr(agent, "ask", bmc)
+    monkeypatch.setattr(agent, "OFF_SECONDS", seconds)
+    agent.act({"plug": node}, "status")
+    assert os.waitpid(begin(agent, "off"), 0)[1] == 0
+    assert wait(lambda: bmc.asked()[-2:] == ["on", "status"], SECONDS, pause=0.01)
+    assert ("off" not in bmc.asked()) == skipped
 
 
 def test_a_node_that_was_switched_off_late_is_switched_on_again(

@@ -31,6 +31,9 @@ class Monitors:
         if self.error:
             raise self.error
 
+    def conf_get(self, _name: str) -> str:
+        return ""
+
     def shutdown(self) -> None:
         """Do nothing."""
 
@@ -209,4 +212,4 @@ def test_the_bmc_is_asked_with_the_settings_of_its_device(
     monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
     monkeypatch.setattr(silence, "BMC_AGENT", str(tmp_path / "bmc"))
     assert wait(agent.Suspect("node3", 8).power.off, 60, pause=0.01)
-    assert (tmp_path / "asked").read_text() == "ip=192.0.2.3\naction=status\n"
+    assert (tmp_path / "asked").read_text() == "ip=192.0.2.3\nplug=node3\naction=status\n"

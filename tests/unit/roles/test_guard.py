@@ -58,7 +58,7 @@ class Monitors:
             return 0, json.dumps({"blocklist": self.blocklist}).encode(), ""
 
         hosts = "10.10.0.1 10.10.0.2 10.10.0.3"
-        found = SimpleNamespace(connect=connect, mon_command=mon_command, conf_get=lambda _name: hosts)
+        found = SimpleNamespace(connect=connect, mon_command=mon_command, conf_get={"mon_host": hosts}.get)
         found.shutdown = lambda: self.clients.remove(found)
         self.clients.append(found)
         return found

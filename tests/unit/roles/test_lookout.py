@@ -8,6 +8,7 @@ import os
 import socket
 import sys
 import threading
+from functools import partial
 from itertools import permutations
 from types import SimpleNamespace
 
@@ -25,6 +26,7 @@ PROGRAMS = (
     "elections",
     "unfence",
     "membership",
+    "unpowered",
 )
 # Tests that run side by side need addresses of their own.
 NET = f"127.{1 + os.getpid() // 100 % 250}.{os.getpid() % 100 * 2}"
@@ -41,6 +43,13 @@ def code(tmp_path, monkeypatch):
     monkeypatch.setattr(found.steering, "MEMORY", tmp_path / "memory.json")
     monkeypatch.setattr(found.steering, "filter_packets", lambda _rules: True)
     monkeypatch.setattr(found.lookout, "interface", lambda _address: "eth")
+    found.patch = partial(monkeypatch.setattr, found.unpowered)
+    found.patch("Power", lambda _name: SimpleNamespace(off=bool))
+    found.patch("ASKING", 0)
+    found.patch("elect_away_from", list)
+    # The question to a BMC is answered within the round.
+    at_once = SimpleNamespace(Thread=lambda target, args, **_options: SimpleNamespace(start=partial(target, *args)))
+    found.patch("threading", at_once)
     found.watch = found.daemons.Daemon.watch
     monkeypatch.setattr(found.lookout.Daemon, "watch", lambda _daemon: None)
     return found
@@ -80,7 +89,7 @@ class Nodes:
         send = links._send
         links._send = lambda net, peer, packet: self.drops(name, peer, net, len(packet)) or send(net, peer, packet)
         self.nodes[name] = node = self.code.lookout.Lookout(name, self.settings, links)
-        node.storage._ask, node.storage.map = self.ask, self.map
+        node.storage._ask, node.storage._current, node.storage.map = self.ask, lambda: self.map, self.map
 
     def stop(self, name):
         for one in self.nodes.pop(name).links._sockets.values():
@@ -275,12 +284,30 @@ def test_the_witness_steps_aside_rather_than_a_server_with_a_failed_disk(code):
     assert code.partition.decide(reports, 3).aside == {"w"}
 
 
-def test_the_map_is_only_read_when_it_has_changed(code):
-    storage, asked = code.steering.Storage(code.steering.Memory()), []
-    for epoch in (1, 1, 2):
-        storage._ask = lambda prefix, epoch=epoch: asked.append(prefix) or {"epoch": epoch}
-        storage.refresh(0)
-    assert (asked.count("osd dump"), storage.map) == (2, {"epoch": 2})
+@pytest.mark.parametrize(("off", "lost", "askers"), [(True, "a", "bc"), (True, "e", "ab"), (False, "e", "ab")])
+def test_two_nodes_ask_the_bmc_of_a_silent_one_and_all_let_go_of_it_if_it_is_off(cluster, code, off, lost, askers):
+    nodes, started = cluster("abcde"), []
+    code.patch("Power", lambda _name: SimpleNamespace(off=lambda: off))
+    code.patch("bypass", started.extend)
+    nodes.stop(lost)
+    nodes.run(1)
+    assert (started, nodes.resets) == ([], [])
+    nodes.run(10)
+    assert "".join(name for name, node in nodes.nodes.items() if node.unpowered.off) == askers * off
+    assert started == [lost] * 2 * off
+    assert nodes.resets == [nodes.settings["nodes"][lost]["osds"]] * 4 * off
+    nodes.start(lost)
+    nodes.run(2)
+    assert not any(node.unpowered.off for node in nodes.nodes.values())
+
+
+@pytest.mark.parametrize("rounds", [[[], ["b", "c"]], [["b"], ["b"]]], ids=["most monitors", "never heard"])
+def test_when_no_bmc_is_asked(code, rounds):
+    code.patch("Power", pytest.fail)
+    unpowered = code.unpowered.Unpowered("a", {name: {"monitor": True} for name in "abc"})
+    for silent in rounds:
+        unpowered.notice(silent)
+    assert not unpowered.off
 
 
 @pytest.mark.parametrize("rounds", [0, 1])

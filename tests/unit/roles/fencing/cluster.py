@@ -22,6 +22,9 @@ class Node:
         self.corosync, self.pacemaker, self.service, self.guard, self.quorum = True, True, None, None, None
         # What the guard has written to /run, and to the firewall.
         self.record, self.closed, self.apart_at = "", False, None
+        # The other files in /run, the epoch of the guard's client, and the nodes that the lookout misses.
+        self.files, self.epoch, self.unpowered, self.missed = {}, 0, None, None
+        self.heard = math.inf
         self.moved = self.connected = self.booted = self.thawed = 0.0
         self.fed, self.boot_seconds = cluster.kernel.now, cluster.draw(3, 9)
         # Seconds for which Pacemaker still calls it unclean after it has become a member.
@@ -60,6 +63,17 @@ class Node:
         silence, self.quorum = guard.Silence(ha["silence"], ha["patience"]), None
         self.guard = kernel.spawn(self, lambda: guard.serve("pacemaker.service", 1, silence), after)
 
+    def start_lookout(self):
+        nodes = {node.name: {"monitor": True, "osds": [node.address]} for node in self.cluster.nodes}
+        self.unpowered, self.missed = self.cluster.programs["unpowered"].Unpowered(self.name, nodes), None
+
+    def look_out(self, silent):
+        """Tell the lookout of a change among the nodes that it hears."""
+        missed = {node.name for node in (self.cluster.nodes if self in silent else silent) if node is not self}
+        if self.corosync and not self.frozen and missed != self.missed:
+            self.missed = missed
+            self.cluster.kernel.spawn(self, lambda: self.unpowered.notice(missed))
+
     def restart_pacemaker(self):
         """Do what systemd does when Pacemaker is killed."""
 
@@ -85,6 +99,7 @@ class Node:
                 self.cluster.kernel.end(task)
         self.on = self.corosync = self.pacemaker = self.closed = False
         self.guests, self.record, self.apart_at, self.quorum = set(), "", None, None
+        self.files = {}
         self.cluster.ceph.changed()
         # An administrator powers on those that this node has left off.
         for bmc in (bmc for bmc in self.cluster.bmcs.values() if bmc.switcher is self):
@@ -100,6 +115,7 @@ class Node:
             self.corosync, self.booted, self.fed = True, self.cluster.kernel.now, math.inf
             self.cluster.ceph.changed()
             self.start_guard()
+            self.start_lookout()
             self.restart_pacemaker()
 
         if not self.on:
@@ -121,7 +137,7 @@ class Cluster:
     """`ha` is the plan of high availability. `happened` has the first time of each drastic step."""
 
     def __init__(self, programs, ha, seed, *, in_etcd=False):
-        self.in_etcd = in_etcd
+        self.in_etcd, self.audited = in_etcd, 0
         self.programs, self.ha, self.random, self.kernel = programs, ha, random.Random(seed), Kernel()
         self.draw, self.lines, self.happened = self.random.uniform, [f"seed {seed}"], {}
         self.nodes = [Node(self, number) for number in range(1, len(ha["members"]) + 1)]
@@ -135,6 +151,7 @@ class Cluster:
             seen = programs["membership"].Membership().then(0, range(1, len(self.nodes) + 1), 0, quorate=True)
             self.kernel.spawn(node, lambda seen=seen: programs["membership"].save(seen))
             node.start_guard(self.draw(0, 0.5))
+            node.start_lookout()
         self.kernel.spawn(None, self.engines)
 
     def log(self, text):
@@ -152,8 +169,17 @@ class Cluster:
                 engine.step(now)
             for node in self.nodes if self.ha["watchdog_timeout"] else ():
                 node.watch(now, self.ha["watchdog_seconds"])
+            self.look_out(now)
             self.check()
             self.kernel.sleep(TICK)
+
+    def look_out(self, now):
+        for node in self.nodes:
+            if node.corosync and not (node.frozen or (node.faults["storage"] and node.faults["management"])):
+                node.heard = now
+        silent = [node for node in self.nodes if now >= node.heard + 2 * TICK]
+        for node in () if self.in_etcd else self.nodes:
+            node.look_out(silent)
 
     def check(self):
         """No two copies of a VM can write to its disk, and no two can be reached."""

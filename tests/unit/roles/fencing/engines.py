@@ -51,7 +51,7 @@ class Ceph:
 
     def __init__(self, cluster):
         self.cluster, self.blocklist, self.down = cluster, set(), {}
-        self.voters, self.elected, self.dump = set(cluster.nodes), 0.0, None
+        self.voters, self.elected, self.dump, self.epoch = set(cluster.nodes), 0.0, None, 0
 
     def elect(self):
         self.elected = min(self.elected, self.cluster.kernel.now + 1)
@@ -80,13 +80,14 @@ class Ceph:
         return True
 
     def command(self, text):
+        self.cluster.audited += 1
         if '"osd dump"' in text:
             if not self.dump:
                 nodes = self.cluster.nodes
                 osds = [{"osd": n.id, "up": n not in self.down, "public_addr": f"{n.address}:6800/1"} for n in nodes]
                 self.dump = json.dumps({"osds": osds, "blocklist": sorted(self.blocklist)}).encode()
             return self.dump
-        command, self.dump = json.loads(text), None
+        command, self.dump, self.epoch = json.loads(text), None, self.epoch + 1
         self.cluster.log(text)
         if command["prefix"] == "osd down":
             for node in (self.cluster.nodes[int(number) - 1] for number in command["ids"]):
@@ -103,7 +104,7 @@ class Ceph:
 
     def step(self, now):
         for node in [node for node, since in self.down.items() if self.answers(node) and now > since + 2]:
-            self.dump = None
+            self.dump, self.epoch = None, self.epoch + 1
             del self.down[node]
 
 
@@ -194,6 +195,7 @@ class Pacemaker:
         for level in self.cluster.ha["levels"][node.name]:
             if all(self.use(device, "off" if len(level) > 1 else "reboot", node) for device in level):
                 self.cluster.log(f"{node.name} is fenced by {level}")
+                self.cluster.require("bmc" not in level[-1] or not node.guests, f"{node.name} is not off")
                 self.places |= {vm: None for vm, place in self.places.items() if place is node}
                 self.expected.discard(node)
                 if node in self.joined:

@@ -6,11 +6,13 @@ They are loaded once. Whatever they call acts on the node of the task that runs.
 from __future__ import annotations
 
 import errno
+import io
 import json
+import math
 import re
 import subprocess
 import sys
-from contextlib import nullcontext
+from contextlib import contextmanager, nullcontext
 from functools import lru_cache, partial
 from types import ModuleType
 from types import SimpleNamespace as Names
@@ -22,6 +24,7 @@ from tests.unit.programs import ROOT
 
 PACKAGE = "ansible_collections.cairn.hci.plugins.module_utils"
 NAMES = (
+    "epochs",
     "ceph_mark",
     "ceph_disks",
     "etcd_mark",
@@ -30,11 +33,12 @@ NAMES = (
     "unfence",
     "membership",
     "elections",
+    "fence_cairn_bmc",
     "silence",
     "ruleset",
     "fence_cairn_storage",
-    "fence_cairn_bmc",
     "guard",
+    "unpowered",
 )
 
 
@@ -58,7 +62,7 @@ class Rados:
     """A client of the monitors."""
 
     def __init__(self, conf, **_options):
-        self.seconds = float(conf["rados_mon_op_timeout"])
+        self.seconds, self.socket = float(conf["rados_mon_op_timeout"]), conf.get("admin_socket")
 
     def __enter__(self):
         self.connect()
@@ -70,8 +74,16 @@ class Rados:
         if not here().cluster.ceph.reach(here(), self.seconds):
             raise TimeoutError(errno.ETIMEDOUT, "error connecting to the cluster")
 
-    def conf_get(self, _name):
+    def conf_get(self, name):
+        if name == "admin_socket":
+            return self.socket
         return " ".join(node.address for node in here().cluster.nodes)
+
+    def wait_for_latest_osdmap(self):
+        ceph = here().cluster.ceph
+        ceph.reach(here(), math.inf)
+        here().epoch = ceph.epoch
+        return 0
 
     def mon_command(self, text, _data):
         ceph = here().cluster.ceph
@@ -115,7 +127,7 @@ class Thread:
     def is_alive(self):
         return self.task is not None and self.task.alive
 
-    def join(self, seconds):
+    def join(self, seconds=math.inf):
         kernel().join(self.task, seconds)
 
 
@@ -173,6 +185,14 @@ class Record:
     replace = nothing
 
 
+@contextmanager
+def opened(path, mode="r", **_options):
+    """Another file in /run."""
+    file = io.StringIO(here().files.get(path, "") if mode == "r" else "")
+    yield file
+    here().files[path] = file.getvalue()
+
+
 class Cgroup:
     """Pacemaker's control group."""
 
@@ -217,6 +237,7 @@ SURROUNDINGS = {
     "threading": Names(Thread=Thread, Lock=nullcontext),
     "ThreadPoolExecutor": lambda: nullcontext(Names(submit=submit)),
     "os": Names(
+        environ={"RUNTIME_DIRECTORY": "/run/unit"},
         kill=lambda guest, _signal: here().guests.discard(guest),
         uname=lambda: Names(nodename=here().name),
         getpid=lambda: getcurrent().pid,
@@ -245,6 +266,8 @@ SURROUNDINGS = {
     "apart": lambda work: kernel().spawn(here(), work).pid,
     "ipmi": lambda given, action, seconds: here().cluster.bmcs[given["ip"]].ask(here(), action, seconds),
     "elect_without": lambda _lost: here().cluster.ceph.elect(),
+    "elect_away_from": lambda _lost: here().cluster.ceph.elect(),
+    "ask_own": lambda *_question, **_options: f'{{"objecter": {{"map_epoch": {here().epoch}}}}}',
     "watch": nothing,
 }
 
@@ -262,8 +285,11 @@ def load(mutation=None):
             found[name] = sys.modules[f"{PACKAGE}.{module}"] = ModuleType(name)
             names = vars(found[name])
             exec(compile(source, path, "exec"), names)
-            names |= {key: value for key, value in SURROUNDINGS.items() if key in names} | {"print": nothing}
+            names |= {key: value for key, value in SURROUNDINGS.items() if key in names} | {
+                "print": nothing,
+                "open": opened,
+            }
     found["guard"].Quorum.listen = lambda quorum: here().listen(quorum)
     # Nothing in the simulation changes faster.
-    found["silence"].LOOK = 0.25
+    found["silence"].LOOK = found["unpowered"].LOOK = 0.25
     return found

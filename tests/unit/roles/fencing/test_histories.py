@@ -86,9 +86,22 @@ def loss(cluster):
     dead = [(1, "dead BMC", [node], 18)] * cluster.random.choice((0, 1))
     cluster.play([*dead, (1, kind, [node], 18)])
     after = {step: when - cluster.begin - 1 for step, when in cluster.happened.items()}
-    limit = 6.5 if kind == "power" and cluster.bmcs and not dead else 15
-    cluster.require(after.get("down", 99) <= 5, "the other disks wait too long")
+    wait, limit = (3, 5.5) if kind == "power" and cluster.bmcs and not dead else (5, 15)
+    cluster.require(after.get("down", 99) <= wait, "the other disks wait too long")
     cluster.require(after.get("restarted", 99) <= limit, f"the failover takes more than {limit} s")
+
+
+def returning(cluster):
+    """A node loses its power, and soon after its return, it hangs. What its BMC has said no longer holds."""
+    node = [cluster.random.choice(cluster.nodes)]
+    others = [one for one in cluster.nodes if one not in node]
+    cluster.play([(1, "power", node, 1), (25, "power", others[:1], 1), (cluster.draw(45, 60), "silence", node, 18)])
+
+
+def idle(cluster):
+    """Each guard reads the blocklist once."""
+    cluster.play([(60, "guard", [], 0)])
+    cluster.require(cluster.audited == len(cluster.nodes), "the audit log grows")
 
 
 def outage(cluster):
@@ -112,6 +125,8 @@ HISTORIES = {
     anything: (120, list(CLUSTERS)),
     unguarded: (20, ["no BMC"]),
     loss: (30, ["usual", "no BMC"]),
+    returning: (20, ["usual"]),
+    idle: (1, ["usual"]),
     outage: (20, ["usual", "etcd"]),
     power_cut: (10, ["usual", "five"]),
 }
@@ -136,7 +151,11 @@ MUTATIONS = [
     ("guard", "quorum, storage) if alone else None", "quorum, storage) and None", anything, "no BMC", "old copy"),
     ("silence", "and self._linked()", "and False", pauses, "usual", "after a pause"),
     ("silence", "seen.since + RETURN, moved + REJOIN", "moved + REJOIN", pauses, "usual", "after a pause"),
-    ("silence", "if self.power.off() and", "if False and", loss, "usual", "more than 6.5 s"),
+    ("silence", "if self.power.off() and", "if False and", loss, "usual", "more than 5.5 s"),
+    ("unpowered", 'elect_away_from(self._nodes[name]["osds"])', "pass", loss, "usual", "wait too long"),
+    ("fence_cairn_bmc", "< OFF_SECONDS", "< 500", returning, "usual", "is not off"),
+    ("epochs", "epoch is None or epoch != self._epoch", "self._answer is None", anything, "no BMC", ""),
+    ("epochs", "epoch is None or epoch != self._epoch", "True", idle, "usual", "log grows"),
     ("guard", "bypass(unexpected(lost))", "pass", loss, "usual", "disks wait"),
     ("silence", "unseen or self.power.dead()", "unseen", loss, "usual", "more than 15 s"),
     ("fence_cairn_bmc", 'on(given) if advised == "booting" else ', "", power_cut, "usual", "while it boots"),
