@@ -29,6 +29,7 @@ OURS = {
     ),
     "mon": (
         *("mon_lease", "mon_election_timeout", "mon_tick_interval", "paxos_propose_interval", INSECURE),
+        "ms_max_backoff",
         *("mon_osd_down_out_interval", "mon_osd_down_out_subtree_limit", "mon_osd_min_in_ratio"),
     ),
     "mgr": (DISABLED, EXPORTER),

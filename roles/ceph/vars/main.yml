@@ -19,9 +19,11 @@ ceph_mgr_disabled_modules: >-
 # (a fifth of osd_heartbeat_grace instead of four fifths).
 # A lease is renewed after 0.6 of its duration; the rest allows for clocks that differ. After twice the lease without an answer,
 # for example from a disk that hangs for 2 s, the monitors hold an election. cairn-guard triggers one as soon as a node is lost.
+# A monitor that returns can't connect to one with a lower address while that waits for its own next attempt, by default up to 15 s.
+# If it reaches the others sooner, they elect again and again until then.
 # An OSD ends for good when it is marked down five times in ten minutes, which here each short pause of its node does.
 ceph_failover:
-  mon: {mon_lease: 2, mon_election_timeout: 1, mon_tick_interval: 1, paxos_propose_interval: 0.25}
+  mon: {mon_lease: 2, mon_election_timeout: 1, mon_tick_interval: 1, paxos_propose_interval: 0.1, ms_max_backoff: 0.5}
   osd: {osd_pool_default_read_lease_ratio: 0.2, osd_max_markdown_count: 1000}
   global: {mon_client_ping_interval: 1, mon_client_ping_timeout: 2, mon_client_hunt_interval: 0.5}
 # When Ceph copies the data of lost OSDs again. It leaves alone whatever is as large as the subtree limit, so also a whole failure domain.
