@@ -3,12 +3,14 @@
     python benchmarks/failover.py [--runs 20] [--only ours|baseline] [--faults killed cut]
 
 The faults: `killed` is a loss of power, `cut` a node that has power but stays silent, `power` one whose BMC can't say,
-and `pause_deaf` one that returns just in time.
+and `pause_deaf` one that returns just in time. `follower` is a loss of power of a node that leads neither Pacemaker nor
+the monitors, and `crowd` of one with 30 VMs (_crowd.py). Only `killed` gets all runs, the others a fifth, and `crowd` a
+tenth. ONLY in the environment selects them, too.
 
-Needs a converged lab (INVENTORY). Each run is a fault of test-faults with all its checks. For the baseline, the lab is
-then recreated with the defaults of Pacemaker, VirtualDomain and Ceph (_defaults.py), and left like that. Writes to
-build/bench: failover.json has the figures, failover.svg is a picture of the medians, and failover-ours.json and
-failover-baseline.json have the single runs.
+It builds the lab of test-outages, or takes the converged lab INVENTORY. Each run is a fault of test-outages with all
+its checks. For the baseline, the lab is then recreated with the same VMs and the defaults of Pacemaker, VirtualDomain
+and Ceph (_defaults.py), and left like that. Writes to build/bench: failover.json has the figures, failover.svg is a
+picture of the medians, and failover-ours.json and failover-baseline.json have the single runs.
 """
 
 from __future__ import annotations
@@ -17,23 +19,27 @@ import argparse
 import dataclasses
 import json
 import math
+import os
 import re
 import statistics
 import sys
 from contextlib import ExitStack
 from pathlib import Path
 
+import _crowd
 from _bench import INVENTORY, OUTPUT, Bench, Object, ansible
 from _defaults import install
 from _timeline import EVENTS, svg
 
 from tests.lab.harness.basics import recreate
 from tests.lab.harness.cluster import Cluster
-from tests.lab.harness.scenarios import SCENARIOS
-from tests.lab.harness.trial import Trial, play, row
+from tests.lab.harness.labs import Lab
+from tests.lab.harness.scenarios import SCENARIOS, Scenario
+from tests.lab.harness.trial import Trial, play
 
 # The defaults never fail over without a BMC, and fence a node that pauses.
-FAULTS = {"ours": ("killed", "cut", "power", "pause_deaf"), "baseline": ("killed", "cut")}
+FAULTS = {"ours": ("killed", "follower", "cut", "power", "pause_deaf", "crowd"), "baseline": ("killed", "cut")}
+OWN_LAB = Lab("faults")
 WITHIN_SECONDS = 300.0
 # A server's firmware takes minutes. A node of the lab would boot at once, on the cores that start its VMs elsewhere.
 FIRMWARE_SECONDS = 8.0
@@ -45,6 +51,12 @@ FAILOVERS = {
     "power": ("failover after a node and its BMC lose power", "15 s"),
 }
 STALL = ("stall of the disks of VMs on other nodes", "5 s")
+# For a loss of power, as a share of the time with the defaults: what is measured, how, and the target.
+SHARES = (
+    ("failover", "elsewhere", "median", "0.18"),
+    ("failover", "elsewhere", "95th percentile", "0.22"),
+    ("stall of the disks of other VMs", "stall", "median", "0.1"),
+)
 WITH_DEFAULTS = ", with the defaults"
 # Log messages on a surviving node (from corosync's totemsrp.c and pacemaker-fenced).
 DETECTED = re.compile(r"TOTEM.*A new membership")
@@ -99,19 +111,33 @@ def save_journals(cluster: Cluster, trial: Trial) -> None:
         kept(f"{trial.scenario.name}-{node}").with_suffix(".log").write_bytes(journal)
 
 
+def scenario(cluster: Cluster, name: str) -> Scenario:
+    """Return a fault. For `follower`, two VMs move to such a node first, as many as the busiest one usually has."""
+    if name == "follower":
+        node = next(node for node in cluster.nodes if node not in {cluster.dc(), cluster.leader()})
+        ansible("playbooks/vm/migrate.yml", "-e", f"vms={','.join(list(cluster.guests)[:2])}", "-e", f"to={node}")
+    found = next(one for one in SCENARIOS if one.name == name.replace("follower", "killed"))
+    return dataclasses.replace(found, within=WITHIN_SECONDS, stall=0)
+
+
 def trials(cluster: Cluster, kind: str, count: int, faults: list[str]) -> None:
-    """Run the faults in turn, and save all results after each run."""
+    """Run the faults, and save all results after each run."""
     found: dict[str, list[Object]] = {name: [] for name in FAULTS[kind] if name in faults}
-    scenarios = {scenario.name: scenario for scenario in SCENARIOS}
-    for number in range(count):
-        for name, results in found.items():
-            trial = play(cluster, dataclasses.replace(scenarios[name], within=WITHIN_SECONDS, stall=0))
-            print(f"{number + 1:2} {row(trial)}", file=sys.stderr, flush=True)
-            if trial.wrong:
-                save_journals(cluster, trial)
-            result: Object = {"elsewhere": max(trial.moved, default=None), "stall": trial.stall, "wrong": trial.wrong}
-            results.append(result | {"events": events(cluster, trial)})
+    for name, results in found.items():
+        for number in range(math.ceil(count / {"killed": 1, "crowd": 10}.get(name, 5))):
+            results.append(_crowd.measure(cluster) if name == "crowd" else run(cluster, scenario(cluster, name)))
+            print(f"{number + 1:2} {name}: {results[-1]}", file=sys.stderr, flush=True)
             kept(kind).write_text(json.dumps(found, indent=1) + "\n")
+
+
+def run(cluster: Cluster, fault: Scenario) -> Object:
+    """Run a fault once. `leads` counts whether its node was Pacemaker's DC, and the leader of the monitors."""
+    trial = play(cluster, fault)
+    if trial.wrong:
+        save_journals(cluster, trial)
+    leads = sum(trial.targets[role] == trial.targets["busy"] for role in ("dc", "leader"))
+    result: Object = {"elsewhere": max(trial.moved, default=None), "stall": trial.stall, "wrong": trial.wrong}
+    return result | {"leads": leads, "events": events(cluster, trial)}
 
 
 def kept(kind: str) -> Path:
@@ -129,14 +155,39 @@ def add(bench: Bench, kind: str, found: dict[str, list[Object]]) -> None:
         for name, of in found.items()
         if name in FAILOVERS
     }
-    values[STALL] = [each["stall"] for of in found.values() for each in of]
+    runs = [each for name, of in found.items() if name != "crowd" for each in of]
+    values |= {STALL: [each["stall"] for each in runs]} if runs else {}
     for (title, target), each in values.items():
         metric = f"{title}, 95th percentile"
         against = next((figure for figure in bench.figures if figure["metric"] == metric + WITH_DEFAULTS), None)
         note = f"median {statistics.median(each):.1f} s, longest {max(each):.1f} s"
         bench.add(metric + suffix, each, "s", of=p95, against=against, target="" if suffix else target, note=note)
-    wrong = [float(len(each["wrong"])) for of in found.values() for each in of]
+    wrong = [float(len(each["wrong"])) for each in runs]
     bench.add(f"failed checks in all failovers{suffix}", wrong, "", of=sum, target="" if suffix else "0")
+
+
+def add_ratios(bench: Bench, ours: dict[str, list[Object]], baseline: dict[str, list[Object]]) -> None:
+    """Add the figures about a loss of power that compare two kinds of runs, if there are both."""
+
+    def seconds(runs: list[Object], key: str = "elsewhere") -> list[float]:
+        return [each[key] or WITHIN_SECONDS for each in runs]
+
+    def ratio(metric: str, one: float, other: float, target: str) -> None:
+        bench.add(metric, [one / other], "", target=target, note=f"{one:.1f} s against {other:.1f} s")
+
+    median, killed, theirs = statistics.median, ours.get("killed", []), baseline.get("killed")
+    if not killed:
+        return
+    for what, key, how, target in SHARES if theirs else ():
+        one, other = ((median if how == "median" else p95)(seconds(runs or [], key)) for runs in (killed, theirs))
+        ratio(f"{what} after a loss of power, {how}, as a share of the defaults", one, other, target)
+    both, none = ([each for each in killed + ours.get("follower", []) if each["leads"] == roles] for roles in (2, 0))
+    if both and none:
+        metric = "failover of the DC and leader, against a node that is neither"
+        ratio(metric, median(seconds(both)), median(seconds(none)), "1.3")
+    if crowd := ours.get("crowd"):
+        metric = f"failover of {len(_crowd.NAMES)} VMs, against their direct start and a usual failover"
+        ratio(metric, median(seconds(crowd)), median(seconds(crowd, "direct")) + median(seconds(killed)), "1.3")
 
 
 def timelines(title: str, found: dict[str, list[Object]]) -> dict[str, dict[str, float]]:
@@ -148,14 +199,20 @@ def timelines(title: str, found: dict[str, list[Object]]) -> dict[str, dict[str,
             if (times := [each["events"][event] for each in of if event in each["events"]])
         }
         for name, of in found.items()
+        if name != "crowd"
     }
 
 
 def measure(kind: str, count: int, faults: list[str]) -> None:
-    """Run faults on the lab; for the baseline, recreate the lab first."""
-    if kind == "baseline":
+    """Run faults on the lab. Build the lab first if it is our own, or for the baseline."""
+    own = OWN_LAB.inventory == INVENTORY
+    if own:
+        os.environ.update(OWN_LAB.environment)
+        OWN_LAB.create()
+    elif kind == "baseline":
         recreate(INVENTORY)
-        ansible("playbooks/site.yml", "-e", "ha_enabled=false")
+    if kind == "baseline" or own:
+        ansible("playbooks/site.yml", *(("-e", "ha_enabled=false") if kind == "baseline" else ()))
     with Cluster(INVENTORY) as cluster, ExitStack() as undo:
         for node in cluster.nodes.values():
             cluster.lab.driver.delay_boot(node, FIRMWARE_SECONDS)
@@ -171,7 +228,8 @@ def main() -> None:
     top = argparse.ArgumentParser(description=(__doc__ or "").partition("\n")[0])
     top.add_argument("--runs", type=int, default=20, help="number of runs; 0 only shows the last results")
     top.add_argument("--only", choices=TITLES, help="run only one kind; show the last results of the other")
-    top.add_argument("--faults", nargs="+", choices=FAULTS["ours"], default=FAULTS["ours"], help="run only these")
+    chosen = os.environ.get("ONLY", "").split() or FAULTS["ours"]
+    top.add_argument("--faults", nargs="+", choices=FAULTS["ours"], default=chosen, help="run only these")
     options = top.parse_args()
     for kind in TITLES:
         if options.runs and options.only in (None, kind):
@@ -180,6 +238,7 @@ def main() -> None:
     bench = Bench("failover")
     for kind in reversed(found):
         add(bench, kind, found[kind])
+    add_ratios(bench, found.get("ours", {}), found.get("baseline", {}))
     bench.finish()
     rows = {key: value for kind in found for key, value in timelines(TITLES[kind], found[kind]).items()}
     (OUTPUT / "failover.svg").write_text(svg("From the fault until the guest answers, medians in seconds", rows))

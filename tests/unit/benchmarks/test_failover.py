@@ -9,7 +9,7 @@ import pytest
 from _bench import Bench
 from _defaults import corosync_conf, resources
 from _timeline import EVENTS, svg
-from failover import add, journal, p95
+from failover import add, add_ratios, journal, p95
 from results_page import HEADLINES
 
 
@@ -46,6 +46,18 @@ def test_the_figures_are_those_that_the_page_of_results_awaits() -> None:
     assert awaited
     assert awaited <= {(one["metric"], one["target"], one.get("factor")) for one in bench.figures}
     assert [one for one in bench.figures if "defaults" in one["metric"] and one["target"]] == []
+
+
+def test_the_ratios_compare_the_right_runs() -> None:
+    def run(seconds, leads=1, **more):
+        return {"elsewhere": seconds, "stall": seconds / 2, "leads": leads} | more
+
+    bench = Bench("failover")
+    ours = {"killed": [run(4), run(5), run(6, 2)], "follower": [run(3, 0)], "crowd": [run(30, direct=15)]}
+    add_ratios(bench, ours, {"killed": [run(20), run(25), run(60)]})
+    assert [one["value"] for one in bench.figures] == [0.2, 0.1, 0.2, 2, 1.5]
+    add_ratios(bench, {"killed": [run(4)]}, {})
+    assert len(bench.figures) == 5, "nothing to compare with"
 
 
 def test_the_times_of_detection_and_fencing_are_in_the_journal() -> None:
