@@ -1,7 +1,7 @@
 """Compare QEMU's block layer, with the settings of a new VM's disk, with librbd alone and with libvirt's defaults.
 
-There is no guest: qemu-img makes the requests, 16 at a time. It drives the block layer itself, and then a virtio queue
-of qemu-storage-daemon, because only that can have an I/O thread. RUNS in the environment sets the number of runs.
+There is no guest. qemu-img drives the block layer, and libblkio a virtio queue of qemu-storage-daemon, because only
+that can have an I/O thread. Each makes 16 requests at a time. RUNS in the environment sets the number of runs.
 
 If the lab has pools outside Ceph, each is compared with the same requests to its bare device or file, with Linux's AIO.
 For a mirrored pool, that is the DRBD device for writes, and the node's own logical volume for reads. ONLY=pools
@@ -42,7 +42,7 @@ def add_ceph(bench: Bench) -> None:
             compared |= {"a virtio queue with our settings": "ours", "a virtio queue with libvirt's defaults": "plain"}
         for title, way in compared.items():
             figure = bench.add(f"{load}, {title}", shares(ways[way], ways["librbd"]), "of librbd")
-            if way == "block":
+            if way == "block" or (way, load) == ("ours", "4 MiB, read"):
                 figure["target"] = "at least 0.9"
 
 

@@ -2,12 +2,14 @@
 
 `disk_node.py RUNS` measures a volume in each pool outside Ceph instead: bare, and as libvirt would give it to QEMU.
 `disk_node.py` prints the resident MiB of the programs that each kind of storage needs.
+`disk_node.py drive SOCKET LOAD COUNT` stands in for a guest's driver.
 
 Prints the requests per second of each run, by load and way. The ways take turns, because a machine's speed drifts.
 """
 
 from __future__ import annotations
 
+import ctypes
 import json
 import re
 import shutil
@@ -17,6 +19,7 @@ import tempfile
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, nullcontext
+from ctypes.util import find_library
 from functools import partial
 from importlib import import_module
 from pathlib import Path
@@ -28,8 +31,9 @@ KIB, MIB = 1 << 10, 1 << 20
 SIZE, DEPTH = 128 * MIB, 16
 # Seconds that a run should take, and that a command may take.
 SECONDS, PATIENCE = 2, 300
-# The driver that qemu-img has in place of a guest's. Debian 12's QEMU lacks it.
-DRIVER = "virtio-blk-vhost-user"
+# The sizes of libblkio's blkio_mem_region and blkio_completion in words of 64 bits.
+REGION_WORDS = 5
+COMPLETION_WORDS = 4
 
 
 class Load(NamedTuple):
@@ -77,6 +81,47 @@ def layers(discard: str) -> str:
     return f"driver=raw,discard={discard},{source}"
 
 
+def drive(socket: str, load: Load, count: int) -> None:
+    """Keep DEPTH requests in a virtio queue, each with its own buffer in shared memory as in a guest, and flush.
+
+    qemu-img can't: it copies each request through a bounce buffer that holds 128 KiB more than one of them.
+    """
+    blkio, word = ctypes.CDLL("libblkio.so.1"), ctypes.c_uint64
+    blkio.blkio_get_queue.restype, blkio.blkio_get_error_msg.restype = ctypes.c_void_p, ctypes.c_char_p
+    device, region, completion = ctypes.c_void_p(), (word * REGION_WORDS)(), (word * COMPLETION_WORDS)()
+
+    def check(result: int) -> None:
+        if result < 0:
+            sys.exit(f"The virtio queue has failed with {result}: {blkio.blkio_get_error_msg().decode()}")
+
+    def completed() -> int:
+        """Wait for a request, and return its buffer."""
+        check(blkio.blkioq_do_io(queue, completion, 1, 1, None))
+        check(ctypes.c_int(completion[2]).value)
+        return int(completion[0])
+
+    check(blkio.blkio_create(b"virtio-blk-vhost-user", ctypes.byref(device)))
+    check(blkio.blkio_set_str(device, b"path", socket.encode()))
+    check(blkio.blkio_connect(device))
+    check(blkio.blkio_start(device))
+    check(blkio.blkio_alloc_mem_region(device, region, word(DEPTH * load.size)))
+    check(blkio.blkio_map_mem_region(device, region))
+    ctypes.memset(region[0], 165, DEPTH * load.size)
+    queue, submit = ctypes.c_void_p(blkio.blkio_get_queue(device, 0)), blkio[f"blkioq_{load.kind}"]
+    for number in range(count):
+        buffer = word(region[0] + number * load.size if number < DEPTH else completed())
+        submit(queue, word(number * load.step % SIZE), buffer, word(load.size), buffer, 0)
+    for _request in range(min(count, DEPTH)):
+        completed()
+    blkio.blkioq_flush(queue, None, 0)
+    completed()
+
+
+def guest(socket: Path, load: Load, count: int) -> list[str]:
+    """Return the command for a virtio queue."""
+    return [sys.executable, __file__, "drive", str(socket), json.dumps(load), str(count)]
+
+
 @contextmanager
 def virtqueue(cache: str, discard: str, threads: int) -> Iterator[Command]:
     """Serve the image as a virtio disk, with QEMU's block layer in a process of its own."""
@@ -90,7 +135,7 @@ def virtqueue(cache: str, discard: str, threads: int) -> Iterator[Command]:
             try:
                 while not pid.exists() and daemon.poll() is None:
                     time.sleep(0.05)
-                yield partial(qemu, f"driver={DRIVER},path={socket}", "none")
+                yield partial(guest, socket)
             finally:
                 daemon.terminate()
 
@@ -130,7 +175,8 @@ def measure(runs: int, cache: str, discard: str, threads: int) -> dict[str, dict
     queues = {"ours": partial(virtqueue, cache, discard, threads), "plain": partial(virtqueue, "default", "ignore", 0)}
     counts = {name: fitting_count(load) for name, load in LOADS.items()}
     found: dict[str, dict[str, list[float]]] = {name: {} for name in LOADS}
-    chosen = [*ways.items(), *(queues.items() if DRIVER in run("qemu-img", "--help") else ())]
+    # Debian 12 has no libblkio.
+    chosen = [*ways.items(), *(queues.items() if find_library("blkio") else ())]
     for name, load in LOADS.items():
         for way, opened in chosen * runs:
             with opened() as command:
@@ -208,6 +254,9 @@ def main() -> None:
         return
     if len(sys.argv) == 2:
         print(json.dumps(measure_pools(int(sys.argv[1]))))
+        return
+    if sys.argv[1] == "drive":
+        drive(sys.argv[2], Load(*json.loads(sys.argv[3])), int(sys.argv[4]))
         return
     if not shutil.which("rbd"):
         print("{}")
