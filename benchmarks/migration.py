@@ -28,7 +28,8 @@ def main() -> None:
         if not number:
             shares = [rate["value"] / bare["value"]]
             bench.add("a migration, as a share of the bare stream", shares, "", target="at least 0.7")
-            bench.add("a migration, as a share of the stream into new memory", [rate["value"] / kept["value"]], "")
+            shares = [rate["value"] / kept["value"]]
+            bench.add("a migration, as a share of the stream into new memory", shares, "", target="at least 0.9")
     bench.finish()
 
 
