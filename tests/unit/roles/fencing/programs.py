@@ -24,6 +24,7 @@ from tests.unit.programs import ROOT
 
 PACKAGE = "ansible_collections.cairn.hci.plugins.module_utils"
 NAMES = (
+    "admin_socket",
     "epochs",
     "ceph_mark",
     "ceph_disks",

@@ -86,7 +86,7 @@ def loss(cluster):
     dead = [(1, "dead BMC", [node], 18)] * cluster.random.choice((0, 1))
     cluster.play([*dead, (1, kind, [node], 18)])
     after = {step: when - cluster.begin - 1 for step, when in cluster.happened.items()}
-    wait, limit = (3, 5.5) if kind == "power" and cluster.bmcs and not dead else (5, 15)
+    wait, limit = (2.5, 5) if kind == "power" and cluster.bmcs and not dead else (5, 15)
     cluster.require(after.get("down", 99) <= wait, "the other disks wait too long")
     cluster.require(after.get("restarted", 99) <= limit, f"the failover takes more than {limit} s")
 
@@ -151,10 +151,10 @@ MUTATIONS = [
     ("guard", "quorum, storage) if alone else None", "quorum, storage) and None", anything, "no BMC", "old copy"),
     ("silence", "and self._linked()", "and False", pauses, "usual", "after a pause"),
     ("silence", "seen.since + RETURN, moved + REJOIN", "moved + REJOIN", pauses, "usual", "after a pause"),
-    ("silence", "if self.power.off() and", "if False and", loss, "usual", "more than 5.5 s"),
+    ("silence", "if self.power.off() and", "if False and", loss, "usual", "more than 5 s"),
     ("unpowered", 'elect_away_from(self._nodes[name]["osds"])', "pass", loss, "usual", "wait too long"),
     ("fence_cairn_bmc", "< OFF_SECONDS", "< 500", returning, "usual", "is not off"),
-    ("epochs", "epoch is None or epoch != self._epoch", "self._answer is None", anything, "no BMC", ""),
+    ("epochs", "epoch is None or epoch != self._epoch", "self._answer is None", anything, "no BMC", "can be reached"),
     ("epochs", "epoch is None or epoch != self._epoch", "True", idle, "usual", "log grows"),
     ("guard", "bypass(unexpected(lost))", "pass", loss, "usual", "disks wait"),
     ("silence", "unseen or self.power.dead()", "unseen", loss, "usual", "more than 15 s"),
