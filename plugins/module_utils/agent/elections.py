@@ -65,7 +65,7 @@ def elect_away_from(lost: Collection[str]) -> None:
                     # A monitor that has restarted since would give up on this one's candidacy, again and again.
                     ask_own(admin_socket, "config unset", var="mon_election_timeout")
                 ask_own(admin_socket, "quorum enter")
-        except OSError as error:
+        except (OSError, ValueError, KeyError) as error:
             say(f"{admin_socket}: {error}; the monitors will hold the election themselves")
 
 
@@ -91,7 +91,8 @@ def election(admin_socket: Path, seen: deque[int], counted: dict[str, int]) -> i
 def look(admin_socket: Path, seen: deque[int], counted: dict[str, int]) -> None:
     """Check a monitor once, and change its timeouts if need be. They last until it restarts."""
     seen.append(election(admin_socket, seen, counted))
-    if endless(seen):
+    # After the short timeout for a lost node, a monitor that was slow before gets its time back sooner.
+    if endless(seen) or (SINCE.exists() and len(set(list(seen)[-2:]) - {0}) > 1):
         SINCE.touch()
         for name, value in PATIENT.items():
             ask_own(admin_socket, "config set", var=name, val=[value])

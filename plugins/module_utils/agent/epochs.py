@@ -54,7 +54,7 @@ class Epochs:
 
     def _latest(self) -> int | None:
         """A number that changes with the map, or None if the client doesn't tell."""
-        if not (path := self.ceph.conf_get("admin_socket")):
+        if not (client_options() and (path := self.ceph.conf_get("admin_socket"))):
             return None
         self._catch_up()
         try:

@@ -22,7 +22,8 @@ class Keys:
         self._client = etcd.Client(seconds)
 
     def __enter__(self) -> Keys:
-        """Each call connects if it has to."""
+        """Connect."""
+        self.connect()
         return self
 
     def __exit__(self, *_error: object) -> None:

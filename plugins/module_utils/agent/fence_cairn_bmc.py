@@ -9,7 +9,8 @@ then, and only ends this process. A child process carries on.
 Nor do they wait for a BMC that fence_cairn_storage has just asked in vain. And a server that is still booting is left
 on. In both cases this agent fails, and the next level fences the node.
 
-A node whose BMC has just said that it is off is not switched off again: it can't have been given a VM since.
+A node whose BMC has just said that it is off can't have been given a VM since. It is not switched off again, unless
+only the switch makes it harmless: a BMC can be wrong.
 
 Whoever has powered a node off also powers it on again, and nobody waits for that. The metadata hides `on` from
 Pacemaker, which asks only one node for it, even one that it has just fenced (its daemons/fenced/fenced_remote.c).
@@ -81,6 +82,8 @@ Pacemaker's timeout.</longdesc>
 <shortdesc lang="en">Seconds for which the node stays off</shortdesc></parameter>
 <parameter name="fallback" unique="0" required="0"><content type="boolean" default="0"/>
 <shortdesc lang="en">Whether the node can also be fenced without its BMC</shortdesc></parameter>
+<parameter name="optional" unique="0" required="0"><content type="boolean" default="0"/>
+<shortdesc lang="en">Whether the node is harmless even if it stays on</shortdesc></parameter>
 </parameters>
 <actions>
 <action name="off"/>
@@ -198,8 +201,8 @@ def advice(given: dict[str, str]) -> str:
     return next((str(word) for word, when in found if abs(time.time() - int(when)) < ADVICE_SECONDS), "")
 
 
-def note_off(node: str, asked: float) -> None:
-    """Write down that a node was off."""
+def note_off(node: str, asked: float | None) -> None:
+    """Write down when a node was off, or that it isn't."""
     with suppress(OSError), open(SEEN_OFF.format(node=node), "w", encoding="ascii") as file:
         file.write(str(asked))
 
@@ -215,7 +218,7 @@ def just_off(node: str) -> bool:
 
 def fence(given: dict[str, str]) -> int:
     """Power the node off and on again, or leave it to the next level; return the agent's exit status."""
-    if "plug" in given and just_off(given["plug"]):
+    if given.get("optional") == "1" and just_off(given.get("plug", "")):
         return act(given, "on")
     advised, caller = advice(given), os.getpid()
     child = apart(lambda: on(given) if advised == "booting" else off(given, caller))
@@ -235,8 +238,8 @@ def act(given: dict[str, str], action: str) -> int:
         return fence(given)
     asked = time.monotonic()
     state = ask(given, "status", float(given.get("patience", "20")))
-    if state == "off" and "plug" in given:
-        note_off(given["plug"], asked)
+    if "plug" in given:
+        note_off(given["plug"], asked if state == "off" else None)
     if state not in {"on", "off"}:
         print(f"the BMC at {given['ip']} port {given['ipport']} does not report its node's state", file=sys.stderr)
         return FAILED

@@ -82,12 +82,12 @@ class Power:
         self._agent: subprocess.Popen[bytes] | None = None
         self.off()
 
-    def off(self) -> bool:
-        """Whether it has said that the node has no power. This never waits."""
+    def off(self, *, again: bool = True) -> bool:
+        """Whether it has said that the node has no power. This never waits, and only asks `again` if it may."""
         if self._agent and (status := self._agent.poll()) is not None:
             self._agent, self._due = None, time.monotonic() + ASK_BMC
             self._off, self.answered = status == 2, self.answered or status in {0, 2}
-        if self.known and not self._off and not self._agent and time.monotonic() >= self._due:
+        if again and self.known and not self._off and not self._agent and time.monotonic() >= self._due:
             quiet = subprocess.DEVNULL
             self._agent = subprocess.Popen(
                 BMC_AGENT, stdin=subprocess.PIPE, stdout=quiet, stderr=quiet, process_group=0
@@ -96,6 +96,10 @@ class Power:
                 with contextlib.suppress(BrokenPipeError), self._agent.stdin as pipe:
                     pipe.write(self._question)
         return self._off
+
+    def asked(self) -> bool:
+        """Whether a question is under way."""
+        return self._agent is not None
 
     def dead(self) -> bool:
         """Whether it has had time to answer, and never did."""

@@ -21,6 +21,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.basics import majority, 
 
 # How many nodes ask, and for how many seconds. A BMC has only a few sessions, and the fence needs one of them.
 ASKERS, ASKING = 2, 2.0
+# The most BMCs that a node asks at a time. Each question is a process, on a node with a monitor.
+AT_ONCE = 4
 
 
 class Unpowered:
@@ -30,6 +32,7 @@ class Unpowered:
         """`nodes` are those of the lookout's settings. A node that was never heard is not asked about."""
         self._name, self._nodes = name, nodes
         self._silent = set(nodes)
+        self._threads: dict[str, threading.Thread] = {}
         self.off: frozenset[str] = frozenset()
 
     def notice(self, silent: Collection[str]) -> None:
@@ -40,19 +43,26 @@ class Unpowered:
         heard = [name for name in monitors if name not in silent]
         # Without most monitors, nothing can be done, and it may be this node that is cut off.
         if self._name in heard[:ASKERS] and len(heard) >= majority(len(monitors)):
-            for name in new:
-                threading.Thread(target=self._ask, args=(name,), daemon=True).start()
+            self._threads = {name: thread for name, thread in self._threads.items() if thread.is_alive()}
+            for name in sorted(new - self._threads.keys())[: AT_ONCE - len(self._threads)]:
+                self._threads[name] = threading.Thread(target=self._attend, args=(name,), daemon=True)
+                self._threads[name].start()
 
-    def _ask(self, name: str) -> None:
+    def _is_off(self, name: str) -> bool:
+        """Return only when the BMC has answered, so that a node that stutters doesn't use up its sessions."""
         end, power = time.monotonic() + ASKING, Power(name)
-        while not power.off():
-            if name not in self._silent or time.monotonic() > end:
-                return
+        while not power.off(again=(again := name in self._silent and time.monotonic() < end)):
+            if not (again or power.asked()):
+                return False
             time.sleep(LOOK)
-        say(f"{name} has no power.")
-        self.off |= {name}
-        elect_away_from(self._nodes[name]["osds"])
+        return name in self._silent
+
+    def _attend(self, name: str) -> None:
         try:
-            bypass([name])
+            if self._is_off(name):
+                say(f"{name} has no power.")
+                self.off |= {name}
+                elect_away_from(self._nodes[name]["osds"])
+                bypass([name])
         except (OSError, KeyError) as error:
-            say(f"The OSDs of {name} can't be marked down: {error}")
+            say(f"Ceph can't go on without {name} yet: {error}")

@@ -194,13 +194,13 @@ def _ciphers(inventory: Inventory) -> dict[str | None, object]:
     return {bmc.get("name"): bmc["cipher"] for bmc in reports if bmc.get("cipher")}
 
 
-def bmc_device(node: Machine, inventory: Inventory, last: bool) -> Object:
+def bmc_device(node: Machine, inventory: Inventory, chain: list[list[str]]) -> Object:
     """The fence device of a node's BMC.
 
     If it is the last resort, Pacemaker waits until it fails, and tries again. Otherwise Pacemaker stops waiting
     earlier, and the agent carries on alone.
     """
-    bmc = node.get("ha_bmc")
+    bmc, last = node.get("ha_bmc"), len(chain) == 1
     patience = bmc["timeout"] or BMC_TIMEOUT
     wait = patience + MARGIN if last else min(patience, BMC_WAIT[bmc["type"]])
     parameters = {
@@ -217,6 +217,8 @@ def bmc_device(node: Machine, inventory: Inventory, last: bool) -> Object:
     if not last:
         # The agent fails on purpose if the next level is the better choice. Pacemaker would repeat it after a second.
         parameters |= {"fallback": "1", "pcmk_off_retries": "1"}
+    if [STORAGE] in chain:
+        parameters["optional"] = "1"
     if bmc["type"] == "ipmi":
         parameters["cipher"] = cipher(node.name, inventory)
         if bmc["privilege"] != "operator":  # the agent's default
@@ -241,9 +243,7 @@ def fence_devices(inventory: Inventory, chains: dict[str, list[list[str]]], wait
     near = monitors(inventory)
     away = [name for name in nodes if name not in near]
     found: list[Object] = [{"id": STORAGE, "agent": "fence_cairn_storage", "away": away, "parameters": everyone}]
-    found += [
-        bmc_device(node, inventory, last=len(chains[name]) == 1) for name, node in nodes.items() if node.get("ha_bmc")
-    ]
+    found += [bmc_device(node, inventory, chains[name]) for name, node in nodes.items() if node.get("ha_bmc")]
     watched = [one for one in inventory.everyone() if (feeds(nodes[one]) if one in nodes else absent[one]["watchdog"])]
     if watched:
         parameters = {"pcmk_host_list": " ".join(watched)}

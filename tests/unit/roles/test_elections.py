@@ -126,12 +126,15 @@ def test_a_slow_monitor_gets_more_time_for_a_while(elections: ModuleType, tmp_pa
         asked.clear()
         for epoch in epochs:
             status.update(state=state, election_epoch=epoch)
+            counter["num_elections"] = epoch
             elections.look(path, seen, counted)
         return [one for one in asked if one not in {"mon_status", "perf dump"}]
 
     assert changes("electing", 1, 3, 5, 7) == []
     assert "config set mon_election_timeout 10" in changes("electing", 9)
     assert changes("peon", 10, 10) == []
+    assert "config set mon_election_timeout 10" in changes("electing", 11, 13), "it was slow before"
+    assert changes("peon", 14, 14) == []
     os.utime(elections.SINCE, (0, 0))
     assert changes("peon", 10, 10) == [f"config unset {name}" for name in elections.PATIENT]
 

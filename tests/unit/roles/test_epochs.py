@@ -35,6 +35,7 @@ class Client:
 @pytest.fixture
 def client(monkeypatch):
     found = Client()
+    monkeypatch.setenv("RUNTIME_DIRECTORY", "/run/unit")
     monkeypatch.setattr(epochs, "ask_own", lambda *_words, **_more: json.dumps({"objecter": {"map_epoch": found.own}}))
     yield found
     found.quorum.set()

@@ -50,12 +50,12 @@ class Bmc:
         return ""
 
 
-def begin(agent: ModuleType, action: str) -> int:
+def begin(agent: ModuleType, action: str, **given: str) -> int:
     """Run the agent in its own process group, as Pacemaker does; return its process ID."""
     if child := os.fork():
         return child
     os.setpgid(0, 0)
-    os._exit(agent.act({"plug": "node1"}, action))
+    os._exit(agent.act({"plug": "node1", **given}, action))
 
 
 def test_off_is_followed_by_on(agent: ModuleType, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -67,17 +67,24 @@ def test_off_is_followed_by_on(agent: ModuleType, tmp_path: Path, monkeypatch: p
 
 
 @pytest.mark.parametrize(
-    "case",
-    [("node1", "off", 60, True), ("node1", "off", 0, False), ("node1", "on", 60, False), ("node2", "off", 60, False)],
+    ("other", "skipped"),
+    [
+        ({}, True),
+        ({"seconds": 0}, False),
+        ({"states": ["off", "on"]}, False),
+        ({"node": "node2"}, False),
+        ({"optional": "0"}, False),
+    ],
 )
-def test_only_a_node_that_has_just_been_off_is_not_switched_off(agent, tmp_path, monkeypatch, case):
-    node, state, seconds, skipped = case
-    bmc = Bmc(tmp_path / "log", state=state)
+def test_only_a_harmless_node_that_has_just_been_off_is_not_switched_off(agent, tmp_path, monkeypatch, other, skipped):
+    case = SimpleNamespace(**{"node": "node1", "states": ["off"], "seconds": 60, "optional": "1"} | other)
+    bmc = Bmc(tmp_path / "log")
     bmc.ready.touch()
     monkeypatch.setattr(agent, "ask", bmc)
-    monkeypatch.setattr(agent, "OFF_SECONDS", seconds)
-    agent.act({"plug": node}, "status")
-    assert os.waitpid(begin(agent, "off"), 0)[1] == 0
+    monkeypatch.setattr(agent, "OFF_SECONDS", case.seconds)
+    for bmc.state in case.states:
+        agent.act({"plug": case.node}, "status")
+    assert os.waitpid(begin(agent, "off", optional=case.optional), 0)[1] == 0
     assert wait(lambda: bmc.asked()[-2:] == ["on", "status"], SECONDS, pause=0.01)
     assert ("off" not in bmc.asked()) == skipped
 

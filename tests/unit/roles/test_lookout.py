@@ -44,11 +44,13 @@ def code(tmp_path, monkeypatch):
     monkeypatch.setattr(found.steering, "filter_packets", lambda _rules: True)
     monkeypatch.setattr(found.lookout, "interface", lambda _address: "eth")
     found.patch = partial(monkeypatch.setattr, found.unpowered)
-    found.patch("Power", lambda _name: SimpleNamespace(off=bool))
+    found.patch("Power", lambda _name: SimpleNamespace(off=lambda again: False, asked=bool))
     found.patch("ASKING", 0)
     found.patch("elect_away_from", list)
     # The question to a BMC is answered within the round.
-    at_once = SimpleNamespace(Thread=lambda target, args, **_options: SimpleNamespace(start=partial(target, *args)))
+    at_once = SimpleNamespace(
+        Thread=lambda target, args, **_options: SimpleNamespace(start=partial(target, *args), is_alive=bool)
+    )
     found.patch("threading", at_once)
     found.watch = found.daemons.Daemon.watch
     monkeypatch.setattr(found.lookout.Daemon, "watch", lambda _daemon: None)
@@ -287,7 +289,7 @@ def test_the_witness_steps_aside_rather_than_a_server_with_a_failed_disk(code):
 @pytest.mark.parametrize(("off", "lost", "askers"), [(True, "a", "bc"), (True, "e", "ab"), (False, "e", "ab")])
 def test_two_nodes_ask_the_bmc_of_a_silent_one_and_all_let_go_of_it_if_it_is_off(cluster, code, off, lost, askers):
     nodes, started = cluster("abcde"), []
-    code.patch("Power", lambda _name: SimpleNamespace(off=lambda: off))
+    code.patch("Power", lambda _name: SimpleNamespace(off=lambda again: off, asked=bool))
     code.patch("bypass", started.extend)
     nodes.stop(lost)
     nodes.run(1)
@@ -299,6 +301,20 @@ def test_two_nodes_ask_the_bmc_of_a_silent_one_and_all_let_go_of_it_if_it_is_off
     nodes.start(lost)
     nodes.run(2)
     assert not any(node.unpowered.off for node in nodes.nodes.values())
+
+
+def test_a_slow_bmc_gets_one_question_and_its_answer_only_counts_for_a_silent_node(code):
+    asked, answer = [], threading.Event()
+    power = SimpleNamespace(off=lambda again: answer.is_set(), asked=lambda: True)
+    code.patch("Power", lambda name: asked.append(name) or power)
+    code.patch("threading", threading)
+    code.patch("bypass", asked.append)
+    unpowered = code.unpowered.Unpowered("a", {name: {"monitor": True} for name in "abc"})
+    for silent in ([], ["b"], [], ["b"], []):
+        unpowered.notice(silent)
+    answer.set()
+    unpowered._threads["b"].join()
+    assert (asked, unpowered.off) == (["b"], set())
 
 
 @pytest.mark.parametrize("rounds", [[[], ["b", "c"]], [["b"], ["b"]]], ids=["most monitors", "never heard"])

@@ -104,6 +104,16 @@ def idle(cluster):
     cluster.require(cluster.audited == len(cluster.nodes), "the audit log grows")
 
 
+def monitored(cluster):
+    """The monitor of the storage's fence device asks the store."""
+    reached, reach = [], cluster.ceph.reach
+    cluster.ceph.reach = lambda node, seconds: reached.append(seconds) or reach(node, seconds)
+    agent = cluster.programs["fence_cairn_storage"]
+    cluster.kernel.spawn(cluster.nodes[0], agent.main, 1, ["action=monitor"])
+    cluster.play([])
+    cluster.require(agent.PATIENCE in reached, "the monitor asks nobody")
+
+
 def outage(cluster):
     """All links are out, or the store has no majority, for minutes. That restarts nothing."""
     kind, count = cluster.random.choice((("silence", 3), ("storage", 3), ("storage", 2)))
@@ -127,6 +137,7 @@ HISTORIES = {
     loss: (30, ["usual", "no BMC"]),
     returning: (20, ["usual"]),
     idle: (1, ["usual"]),
+    monitored: (1, ["usual", "etcd"]),
     outage: (20, ["usual", "etcd"]),
     power_cut: (10, ["usual", "five"]),
 }
