@@ -333,8 +333,7 @@ passthrough-smoke test-passthrough test-pci test-kernel test-vlans test-ovn:
 
 bench: $(patsubst benchmarks/%.py,bench-%,$(filter-out benchmarks/_% $(APART:%=benchmarks/%.py),$(wildcard benchmarks/*.py))) ## run all benchmarks but the following; bench-NAME runs one
 
-bench-failover: export INVENTORY := $(if $(filter file,$(origin INVENTORY)),build/lab-faults/hosts,$(INVENTORY))
-bench-failover: ## measure failovers on a separate lab, also with the defaults of Pacemaker and Ceph
+bench-failover: ## measure failovers, also with the defaults of Pacemaker and Ceph
 
 bench-balance: /usr/bin/hbal ## compare the planner of balance.yml with Ganeti's hbal and hcheck; needs no lab
 

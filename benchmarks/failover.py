@@ -4,10 +4,10 @@
 
 The faults: `killed` is a loss of power, `cut` a node that has power but stays silent, `power` one whose BMC can't say,
 and `pause_deaf` one that returns just in time. `follower` is a loss of power of a node that leads neither Pacemaker nor
-the monitors, and `crowd` of one with 30 VMs (_crowd.py). Only `killed` gets all runs, the others a fifth, and `crowd` a
-tenth. ONLY in the environment selects them, too.
+the monitors, and `crowd` of one with 30 VMs (_crowd.py). `follower` gets a fifth of the runs, and `crowd` a tenth. ONLY
+in the environment selects faults, too.
 
-It builds the lab of test-outages, or takes the converged lab INVENTORY. Each run is a fault of test-outages with all
+Needs a converged lab (INVENTORY); build/lab-faults/hosts is built anew. Each run is a fault of test-outages with all
 its checks. For the baseline, the lab is then recreated with the same VMs and the defaults of Pacemaker, VirtualDomain
 and Ceph (_defaults.py), and left like that. Writes to build/bench: failover.json has the figures, failover.svg is a
 picture of the medians, and failover-ours.json and failover-baseline.json have the single runs.
@@ -124,7 +124,7 @@ def trials(cluster: Cluster, kind: str, count: int, faults: list[str]) -> None:
     """Run the faults, and save all results after each run."""
     found: dict[str, list[Object]] = {name: [] for name in FAULTS[kind] if name in faults}
     for name, results in found.items():
-        for number in range(math.ceil(count / {"killed": 1, "crowd": 10}.get(name, 5))):
+        for number in range(math.ceil(count / {"follower": 5, "crowd": 10}.get(name, 1))):
             results.append(_crowd.measure(cluster) if name == "crowd" else run(cluster, scenario(cluster, name)))
             print(f"{number + 1:2} {name}: {results[-1]}", file=sys.stderr, flush=True)
             kept(kind).write_text(json.dumps(found, indent=1) + "\n")
@@ -231,6 +231,8 @@ def main() -> None:
     chosen = os.environ.get("ONLY", "").split() or FAULTS["ours"]
     top.add_argument("--faults", nargs="+", choices=FAULTS["ours"], default=chosen, help="run only these")
     options = top.parse_args()
+    if unknown := set(options.faults) - set(FAULTS["ours"]):
+        top.error(f"ONLY has {', '.join(sorted(unknown))}; choose from {', '.join(FAULTS['ours'])}")
     for kind in TITLES:
         if options.runs and options.only in (None, kind):
             measure(kind, options.runs, options.faults)

@@ -56,7 +56,7 @@ def elect_without(lost: Collection[int]) -> None:
 
 
 def elect_away_from(lost: Collection[str]) -> None:
-    """Trigger an election through this node's monitor, if it has one, unless none at these addresses still votes."""
+    """Trigger an election through this node's monitor, as long as a monitor at these addresses still votes."""
     for admin_socket in ADMIN_SOCKETS.glob(MONITOR):
         try:
             status = json.loads(ask_own(admin_socket, "mon_status"))

@@ -21,7 +21,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.basics import majority, 
 
 # How many nodes ask, and for how many seconds. A BMC has only a few sessions, and the fence needs one of them.
 ASKERS, ASKING = 2, 2.0
-# The most BMCs that a node asks at a time. Each question is a process, on a node with a monitor.
+# The most BMCs that a node asks at a time. Each question is a process; further nodes are left to Corosync.
 AT_ONCE = 4
 
 
@@ -65,4 +65,4 @@ class Unpowered:
                 elect_away_from(self._nodes[name]["osds"])
                 bypass([name])
         except (OSError, KeyError) as error:
-            say(f"Ceph can't go on without {name} yet: {error}")
+            say(f"{name} is silent, but its OSDs stay up until Corosync gives it up: {error}")
