@@ -113,7 +113,7 @@ def priorities() -> dict[str, int]:
     """Return vm_priority of the VMs that Pacemaker manages."""
     resources = answer_xml("cibadmin", "--query", "--scope", "resources")
     found = {}
-    for vm in resources.iterfind("primitive[@template='cairn-vm']"):
+    for vm in (one for one in resources.iterfind("primitive") if one.get("id", "").startswith("vm-")):
         pair = vm.find("meta_attributes/nvpair[@name='priority']")
         if pair is not None and re.fullmatch(r"-?\d+", value := pair.get("value", "")):
             found[vm.get("id", "").removeprefix("vm-")] = int(value)

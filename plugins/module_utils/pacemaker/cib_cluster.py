@@ -84,7 +84,7 @@ def properties(ha: Object) -> dict[str, object]:
 
 
 def template(start_seconds: int = START_SECONDS) -> Element:
-    """Return the template of all VMs. Its meta-attributes are not in rsc_defaults, which other resources share."""
+    """Return the template that all VMs copy. Its settings are not in rsc_defaults, which other resources share."""
     found = Element("template", {"id": TEMPLATE, "class": "ocf", "provider": "cairn", "type": "vm"})
     meta = {
         "allow-migrate": "true",
@@ -98,6 +98,8 @@ def template(start_seconds: int = START_SECONDS) -> Element:
         {"name": "start", "timeout": f"{start_seconds}s"},
         {"name": "stop", "timeout": f"{SHUTDOWN_TIMEOUT + STOP_MARGIN}s"},
         {"name": "monitor", "interval": "10s", "timeout": "60s", "on-fail": "restart"},
+        # There is a probe for each VM on each node, and recording its beginning would double the changes of the CIB.
+        {"id": ident("op.probe", "template"), "name": "monitor", "timeout": "60s", "record-pending": "false"},
         # Neither copies anything; see cib_migrations.py. The timeout is for nodes with the agent of an older release.
         {"name": "migrate_to", "timeout": "1800s", "on-fail": "block"},
         {"name": "migrate_from", "timeout": "120s"},

@@ -8,6 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+import copy
 import hashlib
 from collections.abc import Iterator, Mapping
 from itertools import combinations
@@ -24,6 +25,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import (
     nvpairs,
     operations,
     resource_id,
+    vm_of,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import (
     DOMAIN,
@@ -59,6 +61,28 @@ def primitive(spec: Object) -> Element:
         found.append(operations(name, {"name": "stop", "timeout": f"{spec['shutdown_timeout'] + STOP_MARGIN}s"}))
     found.append(nvpairs("utilization", "size", name, {"memory": mebibytes(spec), "vcpus": spec["vcpus"]}))
     return found
+
+
+def fill_in(cib: Element, wanted: Wanted) -> Wanted:
+    """Give the resources of VMs a copy of what a CIB's template says, instead of a reference to it.
+
+    For each reference, Pacemaker searches the whole CIB whenever it reads it (unpack_template in its
+    lib/pengine/complex.c). The references stay if somebody's constraint uses the template to mean all VMs.
+    """
+    template = cib.find(f"configuration/resources/template[@id='{TEMPLATE}']")
+    if template is None or any(TEMPLATE in one.attrib.values() for one in cib.iterfind("configuration/constraints//*")):
+        return wanted
+    for resource in (one for _section, one in wanted if one.get("template") == TEMPLATE):
+        name = vm_of(resource.get("id", "")) or ""
+        resource.attrib = template.attrib | {"id": resource_id(name)}
+        for shared in copy.deepcopy(template):
+            for one in shared.iterfind(".//*[@id]"):
+                one.set("id", f"{one.get('id', '').removesuffix('-template')}-{name}")
+            if (own := resource.find(shared.tag)) is None:
+                own = SubElement(resource, shared.tag, {"id": ident(shared.tag, name)} if shared.get("id") else {})
+            known = {one.get("id") for one in own}
+            own.extend([one for one in shared if one.get("id") not in known])
+    return wanted
 
 
 def mebibytes(spec: Object) -> int:

@@ -33,11 +33,18 @@ def ask_pacemaker(*command: str, expected: tuple[int, ...] = (0,)) -> str:
     return run(*command, seconds=SIMULATION_SECONDS if command[0] == "crm_simulate" else SECONDS, expected=expected)
 
 
-def query() -> ET.Element:
-    """Return the CIB. Raise NotInstalled on a node whose Pacemaker was never started."""
+def query(*options: str) -> ET.Element:
+    """Return the CIB, or the part that options of cibadmin select. Raise NotInstalled if Pacemaker was never started."""
     if not os.path.exists(SETTINGS):
         raise NotInstalled("This node is not in a cluster yet; run the role ha first.")
-    return ET.fromstring(ask_pacemaker("cibadmin", "--query"))
+    return ET.fromstring(ask_pacemaker("cibadmin", "--query", *options))
+
+
+def configuration() -> ET.Element:
+    """Return the CIB without its status, which grows with VMs times nodes."""
+    found = query("--no-children")
+    found.append(query("--scope", "configuration"))
+    return found
 
 
 def is_ready(cib: ET.Element) -> bool:
@@ -50,7 +57,7 @@ def wait_ready(seconds: float) -> None:
 
     def ready() -> bool:
         try:
-            return is_ready(query())
+            return is_ready(query("--no-children"))
         except NotInstalled:
             raise
         except ResourceError:
@@ -64,11 +71,14 @@ def wait_ready(seconds: float) -> None:
 
 
 def patch(before: ET.Element, after: ET.Element) -> None:
-    """Change the CIB from `before` to `after` in one step; what both have in common is not touched."""
+    """Change the configuration from `before` to `after` in one step; what both have in common is not touched."""
     with tempfile.TemporaryDirectory(prefix="cairn-") as directory:
         names = [os.path.join(directory, name) for name in ("before", "after", "patch")]
         for name, tree in zip(names, (before, after), strict=False):
-            ET.ElementTree(tree).write(name, encoding="utf-8")
+            # crm_diff chooses its format by these attributes.
+            part = ET.Element("cib", tree.attrib)
+            part.extend(tree.findall("configuration"))
+            ET.ElementTree(part).write(name, encoding="utf-8")
         # Exit code 1 means that they differ.
         difference = ask_pacemaker(
             "crm_diff", "--original", names[0], "--new", names[1], "--no-version", expected=(0, 1)

@@ -53,6 +53,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
     outcome,
     placement,
     registry,
+    waves,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import (
     Wanted,
@@ -62,7 +63,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import (
 )
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_migrations import keep_overrides
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_owners import our_elements
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import constraints_with, vm_elements
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import constraints_with, fill_in, vm_elements
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.power import switched_off as turned_off
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, warn
 from ansible_collections.cairn.hci.plugins.module_utils.store import opener
@@ -233,7 +234,7 @@ class Vms(Domains):
         """Return the VMs in the registry, and those that are still domains of one node."""
         with self.stores.store(self.params["pool"]) as store:
             self.texts, self.node_cpus = registry.read(store)
-        self.cib = cli.query()
+        self.cib = cli.configuration()
         vars(self).pop("compared", None)
         self.places = self.find()
         self.uuids = {text.partition("<uuid>")[2].partition("<")[0] for text in self.texts.values()}
@@ -407,7 +408,7 @@ class Vms(Domains):
             if item["state"] != "absent" and self.exists(name := item["name"], now)
         ]
         closed = {name: nodes for name, nodes in moves.closed_nodes(cib).items() if name not in listed}
-        return keep_overrides(cib, vm_elements(specs, closed))
+        return keep_overrides(cib, fill_in(cib, vm_elements(specs, closed)))
 
     def exists(self, name: str, there: Container[str]) -> bool:
         """Whether constraints may refer to a VM: it is `there`, or is about to be. Others may have removed it."""
@@ -454,12 +455,20 @@ class Vms(Domains):
             for name in self.left_off(awaited):
                 self.turned.pop(name, None)
                 del awaited[name]
+        self.introduce({wanted["name"] for _current, wanted, _changes in kept})
         self.tell(frozenset(), hints)
         self.turned = {}
         if gone:
             self.register({}, gone)
         self.wait_for(awaited)
         self.finish([wanted for _current, wanted, _changes in kept], placed=bool(hints))
+
+    def introduce(self, names: set[str]) -> None:
+        """Let Pacemaker probe many new VMs before any of them starts, so that their start order holds."""
+        ids = {resource_id(name) for name in names - self.places.running.keys() - powers(self.cib).keys()}
+        if len(ids) > 1:
+            stopped = [switched_off(one) for _section, one in self.elements(self.cib) if one.get("id") in ids]
+            waves.introduce(stopped, len(self.remote))
 
     def register(self, put: dict[str, str], remove: list[str]) -> None:
         """Write and remove entries of the registry."""
@@ -558,7 +567,7 @@ class Vms(Domains):
         going = self.touched & {item["name"] for item in self.wanted if item["state"] == "absent"}
         # Several VMs share a constraint.
         with self.stores.store(self.params["pool"]) as store, store.lock("constraints", PATIENCE):
-            cib = cli.query()
+            cib = cli.configuration()
             there, wanted = our_elements(cib), self.elements(cib, self.turned | dict.fromkeys(stopped, "stopped"))
             own = set(cib_owners.owners(cib_owners.concerned(there, wanted), self.touched, self.newer))
             own |= constraints_with(cib, going - stopped)

@@ -19,7 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import o
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import cluster_elements
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_owners import our_elements
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import vm_elements
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import fill_in, vm_elements
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
 from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.reserve import advised_reserve
 
@@ -98,10 +98,10 @@ def history(cib: Element, at: dict[str, str | None]) -> None:
         resources.clear()
         for call, primitive in enumerate(cib.iterfind("configuration/resources/primitive"), 10):
             name = primitive.get("id", "")
-            if node.get("remote_node") and not primitive.get("template"):
+            if node.get("remote_node") and not name.startswith("vm-"):
                 continue
             entry = SubElement(
-                resources, "lrm_resource", {"id": name, **vm} if primitive.get("template") else agent(primitive)
+                resources, "lrm_resource", {"id": name, **vm} if name.startswith("vm-") else agent(primitive)
             )
             there = at.get(name.removeprefix("vm-")) == node.get("uname")
             task, code = ("start", 0) if there else ("monitor", 7)
@@ -149,19 +149,23 @@ def vm_ids(found: Element) -> set[str]:
 class Cluster:
     """A cluster in a file."""
 
-    def __init__(self, plan: dict[str, Any], folder: Path) -> None:
-        """All nodes online, all VMs started."""
+    def __init__(self, plan: dict[str, Any], folder: Path, *, spread: bool = False) -> None:
+        """All nodes online, all VMs started: where the scheduler wants, or to save its time, `spread` evenly."""
         self.file = folder / "cib.xml"
         self.plan = plan
         self.cib = cib.merge(empty(plan["ha"]["members"]), cluster_elements(plan["ha"]), [])
-        self.cib = cib.merge(self.cib, vm_elements(plan["ha_vms"]), vm_ids(self.cib))
+        self.cib = cib.merge(self.cib, fill_in(self.cib, vm_elements(plan["ha_vms"])), vm_ids(self.cib))
         names = [spec["name"] for spec in plan["ha_vms"]]
         self.at: dict[str, str | None] = dict.fromkeys(names)
         full = [one["name"] for one in plan["ha"]["members"] if one["id"]]
         # The member that has the connection to each remote node.
         self.connected: dict[str, str | None] = dict(zip(plan["ha"]["remotes"], itertools.cycle(full)))
+        self.moves: Moves = {}
+        if spread:
+            self.place(dict(zip(names, itertools.cycle(one["name"] for one in plan["ha"]["members"]))))
+            return
         self.place({})
-        self.moves: Moves = self.decide()
+        self.moves = self.decide()
         self.place({name: to for name, (_action, _from, to) in self.moves.items()})
 
     def survive(self, what: str) -> None:
@@ -257,7 +261,13 @@ class Cluster:
 
 
 def simulated(
-    folder: Path, vms: dict[str, dict[str, Any]], *, nodes: int = 3, room: int = 64, racks: dict[str, str] | None = None
+    folder: Path,
+    vms: dict[str, dict[str, Any]],
+    *,
+    nodes: int = 3,
+    room: int = 64,
+    racks: dict[str, str] | None = None,
+    spread: bool = False,
 ) -> Cluster:
     """Return a cluster with `room` GiB on each node. By default, a VM takes 1 GiB."""
     world = World(folder / "no-image")
@@ -275,4 +285,4 @@ def simulated(
     sentences, plan = world.judge()
     assert sentences == []
     assert plan is not None
-    return Cluster(plan, folder)
+    return Cluster(plan, folder, spread=spread)

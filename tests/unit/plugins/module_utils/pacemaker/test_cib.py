@@ -15,7 +15,7 @@ from ansible_collections.cairn.hci.plugins.filter.ha import cib_elements
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib as pacemaker_cib
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_element, cli
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import cluster_elements
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import vm_elements
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import fill_in, vm_elements
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 from .conftest import Build
@@ -62,7 +62,7 @@ def cluster(build: Build) -> Cluster:
 def test_the_same_again_changes_nothing(cluster: Cluster) -> None:
     cib = cluster.cib
     ours = pacemaker_cib.cluster_ids(cib) | vm_ids(cib)
-    wanted = cluster_elements(cluster.plan["ha"]) + vm_elements(cluster.plan["ha_vms"])
+    wanted = cluster_elements(cluster.plan["ha"]) + fill_in(cluster.cib, vm_elements(cluster.plan["ha_vms"]))
     assert ours == {element.get("id") for section, element in wanted if section != "nodes"}
     assert text(pacemaker_cib.merge(cib, wanted, ours)) == text(cib)
 
@@ -79,7 +79,7 @@ def test_what_an_interrupted_destroy_has_left_is_ours(cluster: Cluster) -> None:
     left = ElementTree.SubElement(find(cib, "configuration/crm_config"), "cluster_property_set", id="cairn-destroy")
     ElementTree.SubElement(left, "nvpair", id="cairn-destroy-1", name="maintenance-mode", value="true")
     ours = pacemaker_cib.cluster_ids(cib) | vm_ids(cib)
-    wanted = cluster_elements(cluster.plan["ha"]) + vm_elements(cluster.plan["ha_vms"])
+    wanted = cluster_elements(cluster.plan["ha"]) + fill_in(cluster.cib, vm_elements(cluster.plan["ha_vms"]))
     assert "cairn-destroy" in ours
     assert text(pacemaker_cib.merge(cib, wanted, ours)) == text(cluster.cib)
 
@@ -104,7 +104,7 @@ def test_another_spelling_changes_nothing(cluster: Cluster) -> None:
         one.attrib.clear()
         one.attrib.update(reversed(pairs))
     before = text(cib)
-    wanted = cluster_elements(cluster.plan["ha"]) + vm_elements(cluster.plan["ha_vms"])
+    wanted = cluster_elements(cluster.plan["ha"]) + fill_in(cluster.cib, vm_elements(cluster.plan["ha_vms"]))
     assert text(pacemaker_cib.merge(cib, wanted, pacemaker_cib.cluster_ids(cib) | vm_ids(cib))) == before
 
 
@@ -131,7 +131,7 @@ def test_each_module_removes_only_its_own(cluster: Cluster) -> None:
 
 def test_a_removed_vm_takes_its_constraints_along(cluster: Cluster) -> None:
     specs = [spec if spec["name"] != "web1" else {"name": "web1", "state": "absent"} for spec in cluster.plan["ha_vms"]]
-    made = pacemaker_cib.merge(cluster.cib, vm_elements(specs), vm_ids(cluster.cib))
+    made = pacemaker_cib.merge(cluster.cib, fill_in(cluster.cib, vm_elements(specs)), vm_ids(cluster.cib))
     assert "cairn-apart-web" not in vm_ids(made)
     assert not [one for one in vm_ids(made) if "web1" in one]
     assert text(find(made, "configuration/resources/primitive[@id='vm-web2']")) == text(
@@ -142,7 +142,7 @@ def test_a_removed_vm_takes_its_constraints_along(cluster: Cluster) -> None:
 def test_a_change_is_made_in_place(cluster: Cluster) -> None:
     specs = copy.deepcopy(cluster.plan["ha_vms"])
     specs[0] |= {"memory": "3GiB", "power": "stopped", "nodes": None}
-    made = pacemaker_cib.merge(cluster.cib, vm_elements(specs), vm_ids(cluster.cib))
+    made = pacemaker_cib.merge(cluster.cib, fill_in(cluster.cib, vm_elements(specs)), vm_ids(cluster.cib))
     order = [[one.get("id") for one in find(cib, "configuration/resources")] for cib in (cluster.cib, made)]
     assert order[0] == order[1]
     web1 = find(made, "configuration/resources/primitive[@id='vm-web1']")

@@ -17,7 +17,7 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils import basics
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import cpu
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import NodeLoad
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, outcome
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, outcome, waves
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import power as powers
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import vm as vms
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_owners import OURS
@@ -559,3 +559,54 @@ def test_a_start_on_a_drained_node_warns(site, switch, connections, monkeypatch,
     switch("running", "own")
     assert ("own starts on node2, which is drained" in str(warnings)) == drained
     assert site.running() == {"own": "node2"}
+
+
+@pytest.fixture
+def written(site: Site, monkeypatch: pytest.MonkeyPatch) -> list[dict[str, str]]:
+    """The power of the VMs after each change of the CIB, if a wave has two VMs."""
+    found: list[dict[str, str]] = []
+
+    def patch(before: ET.Element, after: ET.Element) -> None:
+        found.append(vms.powers(after))
+        site.patch(before, after)
+
+    monkeypatch.setattr(cli, "patch", patch)
+    monkeypatch.setattr(waves, "PROBES_PER_WAVE", 2 * len(NODES))
+    monkeypatch.setattr(waves, "PAUSE_SECONDS", 0)
+    return found
+
+
+def small(*names: str) -> list[dict[str, Any]]:
+    """VMs without disks that should run."""
+    return [{"name": name, "vcpus": 1, "memory": "128MiB", "power": "running"} for name in names]
+
+
+def test_many_new_vms_are_probed_in_waves_and_start_together(
+    site: Site, vm: Run, written: list[dict[str, str]]
+) -> None:
+    vm(vms=small(*"abc"))
+    assert written[:3] == [dict.fromkeys(*one) for one in (("ab", "stopped"), ("abc", "stopped"), ("abc", "running"))]
+    assert site.running().keys() == set("abc")
+    assert not vm(vms=small(*"abc"))["changed"]
+
+
+def test_vms_that_run_are_handed_over_without_a_wave(site: Site, vm: Run, written: list[dict[str, str]]) -> None:
+    xml = "<domain type='test'><name>a</name><memory unit='MiB'>128</memory><os><type>hvm</type></os></domain>"
+    site.connections["node2"].defineXML(xml).create()
+    vm(vms=small(*"abcd"))
+    assert [one.get("a") for one in written[:3]] == [None, None, "running"]
+
+
+def test_a_run_that_ends_between_two_waves_is_finished_by_the_next(
+    site: Site, vm: Run, written: list[dict[str, str]], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def interrupt(_shown: ET.Element) -> bool:
+        raise KeyboardInterrupt
+
+    with monkeypatch.context() as patched:
+        patched.setattr(cli, "is_idle", interrupt)
+        with pytest.raises(KeyboardInterrupt):
+            vm(vms=small(*"abcde"))
+    vm(vms=small(*"abcde"))
+    assert [len(one) for one in written[:3]] == [2, 4, 5]
+    assert site.running().keys() == set("abcde")
