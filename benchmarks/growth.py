@@ -4,6 +4,9 @@ So that one machine holds them, only three nodes have OSDs and monitors, package
 VMS, of which all others are off and belong to one node each) have no operating system. Only five nodes (or MEMBERS)
 are full members, because each of those processes every change of the CIB. The manager's machine also holds the backups.
 The lab stays, with the inventory build/lab-growth/hosts.
+
+With NODES="3 16" PROTECTED="30 300", one run at each size adds highly available VMs until there are that many, another
+adds one more, and a node reboots. That fails if a daemon of Pacemaker is restarted, or a node is fenced.
 """
 
 from __future__ import annotations
@@ -32,6 +35,9 @@ BATCH = 8
 WITH_DISKS = 3
 # No backup begins during the benchmark.
 WINDOW = "{0:02}:00-{0:02}:59".format((time.gmtime().tm_hour + 12) % 24)
+PROTECTED = [int(one) for one in os.environ.get("PROTECTED", "").split()]
+# The highly available VMs that have been added to the first ten.
+ADDED: list[str] = []
 
 
 def node(number: int) -> Object:
@@ -48,7 +54,9 @@ def write(count: int, vms: int) -> None:
     tree = yaml.safe_load(SOURCE.read_text())
     tree["nodes"]["hosts"] = {f"node{number}": node(number) for number in range(1, count + 1)}
     # VMs that are off need room, too.
-    tree["nodes"]["vars"] |= {"ha_members_max": MEMBERS, "backup_window": WINDOW, "libvirt_cpu_overcommit": VMS}
+    tree["nodes"]["vars"] |= {"ha_members_max": MEMBERS, "backup_window": WINDOW}
+    tree["nodes"]["vars"]["libvirt_cpu_overcommit"] = max([VMS, *PROTECTED])
+    tree["vms"]["hosts"] |= {name: {} for name in ADDED}
     # Pacemaker would probe each of them on every node, which is too much for processors that all nodes share.
     for number in range(RUNNING + 1, vms + 1):
         tree["vms"]["hosts"][f"vm{number}"] = {"vm_power": "stopped", "vm_ha": False}
@@ -99,13 +107,50 @@ def repeat(bench: Bench, count: int) -> None:
     bench.add(metric, [seconds / floor["value"]], "times as long", target="8")
 
 
+def add_protected(count: int, vms: int, tags: str) -> float:
+    """Add highly available VMs until there are that many, with these tags of site.yml; return the seconds."""
+    ADDED[:] = [f"ha{number}" for number in range(RUNNING, vms)]
+    write(count, VMS)
+    return measure("ansible-playbook", "playbooks/site.yml", f"--tags={tags}", changes=True)[0]
+
+
+def crowd(bench: Bench, count: int, vms: int) -> float:
+    """Add many VMs, then one, and reboot the last node. Return the seconds for the one."""
+    machines, last = Machines(HOSTS), f"node{count}"
+
+    def daemons() -> dict[str, str]:
+        return {name: machines.boot(name) + machines.ask(name, "pgrep ^pacemaker") for name in machines.nodes}
+
+    def check(before: dict[str, str], what: str) -> None:
+        machines.run("node1", "crm_resource --wait")
+        now, fenced = daemons(), machines.run("node1", "stonith_admin --history '*' --quiet").strip()
+        if (restarted := [name for name in before if before[name] != now[name]]) or fenced:
+            sys.exit(f"{what} has restarted Pacemaker's daemons on {restarted}, or fenced a node: {fenced}")
+
+    before, more = daemons(), vms - RUNNING - len(ADDED)
+    bench.add(f"{count} nodes, {more} more highly available VMs", [add_protected(count, vms, "all")], "s")
+    one = add_protected(count, vms + 1, "vm")
+    bench.add(f"{count} nodes with {vms} highly available VMs, one more", [one], "s")
+    check(before, "Adding VMs")
+    measure("ansible-playbook", "playbooks/reboot.yml", "-e", f"node={last}", changes=True)
+    del before[last]
+    check(before, f"The return of {last}")
+    return one
+
+
 def main() -> None:
     """Run the benchmark."""
     bench = Bench("growth")
     lab("down", WITH_DISKS, RUNNING)
-    for before, count in pairwise([0, *map(int, os.environ.get("NODES", "3 16 32").split())]):
+    singles = []
+    for step, (before, count) in enumerate(pairwise([0, *map(int, os.environ.get("NODES", "3 16 32").split())])):
         grow(bench, before, count)
         repeat(bench, count)
+        if step < len(PROTECTED):
+            singles.append(crowd(bench, count, PROTECTED[step]))
+            if step:
+                metric = f"a new highly available VM on {count} nodes, against the smallest cluster"
+                bench.add(metric, [singles[-1] / singles[0]], "times as long", target="2")
         bench.finish()
 
 

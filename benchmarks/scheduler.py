@@ -18,7 +18,7 @@ from _bench import Bench
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import merge
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import vm_elements
 
-from tests.unit.plugins.module_utils.pacemaker.simulator import Cluster, simulated, tool
+from tests.unit.plugins.module_utils.pacemaker.simulator import Cluster, planned, tool
 
 SIZES = os.environ.get("SIZES", "3x30 16x300 32x300 100x300 100x1000")
 
@@ -33,7 +33,7 @@ def seconds(cluster: Cluster) -> list[float]:
 def measure(bench: Bench, folder: Path, nodes: int, vms: int) -> None:
     """Measure a cluster of one size."""
     names = [f"vm{number}" for number in range(vms)]
-    cluster = simulated(folder, {name: {} for name in names}, nodes=nodes, spread=True)
+    cluster = Cluster(planned(folder, {name: {} for name in names}, nodes), folder, spread=True)
     # Beyond 16 nodes, the first has connections to remote nodes, and the last is one.
     for node in ("node1", f"node{nodes}"):
         if cluster.loss(node).keys() != cluster.on(node):
@@ -43,9 +43,9 @@ def measure(bench: Bench, folder: Path, nodes: int, vms: int) -> None:
     metric = f"Pacemaker's scheduler with {nodes} nodes and {vms:,} VMs"
     now = bench.add(metric, seconds(cluster), "s", note=f"CIB: {cluster.file.stat().st_size >> 20} MiB")
     cluster.cib = merge(cluster.cib, vm_elements(cluster.plan["ha_vms"]), ())
-    target = {"target": "0.25"} if (nodes, vms) == (100, 1000) else {}
+    target = "0.25" if (nodes, vms) == (100, 1000) else ""
     ratios = [now["value"] / before for before in seconds(cluster)]
-    bench.add(f"{metric}, against release 1.0.0", ratios, "times as long", against=None, of=max, **target)
+    bench.add(f"{metric}, against release 1.0.0", ratios, "times as long", target=target)
 
 
 def main() -> None:

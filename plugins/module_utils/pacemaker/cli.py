@@ -34,7 +34,7 @@ def ask_pacemaker(*command: str, expected: tuple[int, ...] = (0,)) -> str:
 
 
 def query(*options: str) -> ET.Element:
-    """Return the CIB, or the part that options of cibadmin select. Raise NotInstalled if Pacemaker was never started."""
+    """Return the CIB, or the part that cibadmin's options select. Raise NotInstalled if Pacemaker was never started."""
     if not os.path.exists(SETTINGS):
         raise NotInstalled("This node is not in a cluster yet; run the role ha first.")
     return ET.fromstring(ask_pacemaker("cibadmin", "--query", *options))

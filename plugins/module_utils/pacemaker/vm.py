@@ -496,7 +496,7 @@ class Vms(Domains):
         """Return the constraints that suggest a node for each new VM that should run."""
         if not new:
             return []
-        cib, shown = cli.query(), cli.monitor()
+        cib, shown = cli.configuration(), cli.monitor()
         cib = merge(cib, self.elements(cib, self.turned), ())
         names = {name for name, power in powers(cib).items() if name in new and power == "running"}
         nodes = [name for name, node in cli.nodes(shown).items() if name in self.remote and moves.takes_vms(node)]

@@ -93,7 +93,7 @@ class World:
             at[vm] = next((node for node in choice if node == home or vm not in self.bound), None) if home else None
         return self.shown(at)
 
-    def query(self):
+    def query(self, *_options):
         made = merge(self.cib, [], ())
         state = ET.SubElement(made.find("status"), "node_state", uname="node1")
         history = ET.SubElement(ET.SubElement(state, "lrm"), "lrm_resources")

@@ -261,15 +261,16 @@ class Cluster:
 
 
 def simulated(
-    folder: Path,
-    vms: dict[str, dict[str, Any]],
-    *,
-    nodes: int = 3,
-    room: int = 64,
-    racks: dict[str, str] | None = None,
-    spread: bool = False,
+    folder: Path, vms: dict[str, dict[str, Any]], *, nodes: int = 3, room: int = 64, racks: dict[str, str] | None = None
 ) -> Cluster:
     """Return a cluster with `room` GiB on each node. By default, a VM takes 1 GiB."""
+    return Cluster(planned(folder, vms, nodes, room, racks), folder)
+
+
+def planned(
+    folder: Path, vms: dict[str, dict[str, Any]], nodes: int, room: int = 64, racks: dict[str, str] | None = None
+) -> dict[str, Any]:
+    """Return the plan of such a cluster."""
     world = World(folder / "no-image")
     for place in range(4, nodes + 1):
         world.add_node(f"node{place}")
@@ -285,4 +286,4 @@ def simulated(
     sentences, plan = world.judge()
     assert sentences == []
     assert plan is not None
-    return Cluster(plan, folder, spread=spread)
+    return plan

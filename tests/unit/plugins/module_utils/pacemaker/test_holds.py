@@ -200,3 +200,10 @@ def test_a_drained_node_asks_its_vms_back_and_again_after_a_failure(cluster, sho
     cluster.cib = cib_migrations.withdrawn(cluster.cib, ["db1"])
     show(cluster)
     assert run_module("cluster_node", name="node2", availability="returning")["changed"]
+
+
+def test_the_strict_partner_of_a_held_vm_follows_it(held):
+    """Pacemaker only counts a held VM on a target where it has probed it; otherwise, it would stop the partner."""
+    together = {"id": "together", "rsc": "vm-db1", "with-rsc": "vm-web1", "score": ALWAYS}
+    ET.SubElement(held.cib.find("configuration/constraints"), "rsc_colocation", together)
+    assert held.decide() == {"db1": ("migrate", "node3", "node2")}
