@@ -8,7 +8,6 @@ Private to the collection.
 
 from __future__ import annotations
 
-import copy
 import hashlib
 from collections.abc import Iterator, Mapping
 from itertools import combinations
@@ -72,16 +71,19 @@ def fill_in(cib: Element, wanted: Wanted) -> Wanted:
     template = cib.find(f"configuration/resources/template[@id='{TEMPLATE}']")
     if template is None or any(TEMPLATE in one.attrib.values() for one in cib.iterfind("configuration/constraints//*")):
         return wanted
+    meta = {one.get("name", ""): one.get("value") for one in template.iterfind("meta_attributes/nvpair")}
     for resource in (one for _section, one in wanted if one.get("template") == TEMPLATE):
         name = vm_of(resource.get("id", "")) or ""
         resource.attrib = template.attrib | {"id": resource_id(name)}
-        for shared in copy.deepcopy(template):
-            for one in shared.iterfind(".//*[@id]"):
-                one.set("id", f"{one.get('id', '').removesuffix('-template')}-{name}")
-            if (own := resource.find(shared.tag)) is None:
-                own = SubElement(resource, shared.tag, {"id": ident(shared.tag, name)} if shared.get("id") else {})
-            known = {one.get("id") for one in own}
-            own.extend([one for one in shared if one.get("id") not in known])
+        # As with a reference, what the resource says itself takes precedence.
+        resource.append(nvpairs("meta_attributes", "shared", name, meta))
+        resource[-1].set("score", "-1")
+        own = resource.find("operations")
+        ops = SubElement(resource, "operations") if own is None else own
+        known = {one.get("id") for one in ops}
+        for one in template.iterfind("operations/op"):
+            if (own_id := one.get("id", "").removesuffix("template") + name) not in known:
+                SubElement(ops, "op", one.attrib | {"id": own_id})
     return wanted
 
 

@@ -151,7 +151,7 @@ def test_each_node_is_tried_out_with_one_vm(build: Build, plan: Plan) -> None:
 @pytest.mark.parametrize("attribute", ["allow-migrate", "is-managed"])
 def test_a_vm_that_cannot_migrate_stays(build: Build, plan: Plan, attribute: str) -> None:
     cluster = crowded(build, six() | {"large": {"vm_memory": gib(3)}})
-    (meta,) = cluster.cib.iterfind(".//primitive[@id='vm-large']/meta_attributes")
+    meta = cluster.cib.findall(".//primitive[@id='vm-large']/meta_attributes")[0]
     ET.SubElement(meta, "nvpair", id="own", name=attribute, value="false")
     found = plan(cluster)
     assert found["sources"].keys() == six().keys()

@@ -146,7 +146,8 @@ def test_a_change_is_made_in_place(cluster: Cluster) -> None:
     order = [[one.get("id") for one in find(cib, "configuration/resources")] for cib in (cluster.cib, made)]
     assert order[0] == order[1]
     web1 = find(made, "configuration/resources/primitive[@id='vm-web1']")
-    assert {one.get("name"): one.get("value") for one in web1.iter("nvpair")} == {
+    own = (one for one in web1.iter("nvpair") if not one.get("id", "").startswith("cairn-shared"))
+    assert {one.get("name"): one.get("value") for one in own} == {
         "name": "web1",
         "target-role": "Stopped",
         "priority": "0",
