@@ -144,7 +144,10 @@ def survivors(cib: Element, lost: str) -> dict[str, str]:
         if state.get("uname") in names:
             # They vanish with the node, which decides the order of the VMs; see cib_cluster.there.
             state[:] = [one for one in state if one.tag != "transient_attributes"]
-    return where_running(cli.simulate(cib, *(f"--node-fail={name}" for name in names if kinds[name] != "remote")))
+            if kinds[state.get("uname", "")] != "remote":
+                # With --node-fail, crm_simulate 3.0.0 says nothing in XML about what would happen.
+                state.set("in_ccm", "false")
+    return where_running(cli.simulate(cib))
 
 
 def stranded_vms(cib: Element, nodes: list[NodeSize], groups: list[VmGroup]) -> dict[str, set[str]]:

@@ -124,15 +124,12 @@ def is_idle(shown: ET.Element) -> bool:
     return any(one.get("state") == "S_IDLE" for one in ET.fromstring(answer).iter())
 
 
-def simulate(cib: ET.Element, *events: str) -> ET.Element:
-    """Return nodes and resources as crm_mon would show them after all that Pacemaker would do with a CIB.
-
-    `events` are options of crm_simulate, such as --node-fail.
-    """
+def simulate(cib: ET.Element) -> ET.Element:
+    """Return nodes and resources as crm_mon would show them after all that Pacemaker would do with a CIB."""
     with tempfile.TemporaryDirectory(prefix="cairn-") as directory:
         name = os.path.join(directory, "cib")
         ET.ElementTree(cib).write(name, encoding="utf-8")
-        options = ("--simulate", "--xml-file", name, "--output-as=xml", *events)
+        options = ("--simulate", "--xml-file", name, "--output-as=xml")
         answer = ET.fromstring(ask_pacemaker("crm_simulate", *options))
     shown = answer.find("revised_cluster_status")
     if shown is None:
