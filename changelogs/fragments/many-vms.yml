@@ -2,7 +2,7 @@
 minor_changes:
   - vm - Many new highly available VMs are handed to Pacemaker in waves, so that its daemons keep answering.
   - >-
-    vm - Each VM's resource has a copy of the template C(cairn-vm) instead of a reference, which Pacemaker reads faster. The next run of
-    C(site.yml) changes all resources without restarting a VM. A new C(ha_start_timeout) now also needs the role C(vm).
+    vm - Each VM's resource has a copy of the template ``cairn-vm`` instead of a reference, which Pacemaker reads faster. The next run of
+    ``site.yml`` changes all resources without restarting a VM. A new ``ha_start_timeout`` now also needs the role ``vm``.
 bugfixes:
   - On Debian 13, balancing and putting nodes to sleep failed in a tight cluster with "crm_simulate does not report where VMs would run".
