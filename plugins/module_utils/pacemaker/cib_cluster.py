@@ -64,7 +64,9 @@ def properties(ha: Object) -> dict[str, object]:
         "load-threshold": "1000%",
         # Without a delay, a new coordinator reads the whole CIB once for each VM on each node. With 200 VMs it times
         # out and exits, and so does the next one (abort_transition_graph in Pacemaker's controld_te_utils.c).
-        "transition-delay": "10ms",
+        # And if the controller still has writes of the CIB under way when it plans, as after the loss of a node, it
+        # sleeps for a second (do_pe_invoke_callback in controld_schedulerd.c).
+        "transition-delay": "100ms",
         # Each transition counts as an error while a VM is held, and by default all their inputs are kept.
         "pe-error-series-max": 1000,
     }
