@@ -24,6 +24,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import (
     nvpairs,
     operations,
     resource_id,
+    vm_of,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import (
     DOMAIN,
@@ -59,6 +60,31 @@ def primitive(spec: Object) -> Element:
         found.append(operations(name, {"name": "stop", "timeout": f"{spec['shutdown_timeout'] + STOP_MARGIN}s"}))
     found.append(nvpairs("utilization", "size", name, {"memory": mebibytes(spec), "vcpus": spec["vcpus"]}))
     return found
+
+
+def fill_in(cib: Element, wanted: Wanted) -> Wanted:
+    """Give the resources of VMs a copy of what a CIB's template says, instead of a reference to it.
+
+    For each reference, Pacemaker searches the whole CIB whenever it reads it (unpack_template in its
+    lib/pengine/complex.c). The references stay if somebody's constraint uses the template to mean all VMs.
+    """
+    template = cib.find(f"configuration/resources/template[@id='{TEMPLATE}']")
+    if template is None or any(TEMPLATE in one.attrib.values() for one in cib.iterfind("configuration/constraints//*")):
+        return wanted
+    meta = {one.get("name", ""): one.get("value") for one in template.iterfind("meta_attributes/nvpair")}
+    for resource in (one for _section, one in wanted if one.get("template") == TEMPLATE):
+        name = vm_of(resource.get("id", "")) or ""
+        resource.attrib = template.attrib | {"id": resource_id(name)}
+        # As with a reference, what the resource says itself takes precedence.
+        resource.append(nvpairs("meta_attributes", "shared", name, meta))
+        resource[-1].set("score", "-1")
+        own = resource.find("operations")
+        ops = SubElement(resource, "operations") if own is None else own
+        known = {one.get("id") for one in ops}
+        for one in template.iterfind("operations/op"):
+            if (own_id := one.get("id", "").removesuffix("template") + name) not in known:
+                SubElement(ops, "op", one.attrib | {"id": own_id})
+    return wanted
 
 
 def mebibytes(spec: Object) -> int:
