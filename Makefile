@@ -23,7 +23,7 @@ UNIT_TESTS = $(PYTEST) --numprocesses=$$(($$(nproc) + 1)) --maxprocesses=8 --dis
 PART := python docs/results.py part
 LAB_TESTS = pytest -vv --durations=0 --durations-min=5 --junitxml=build/results/$(or $(SUITE),$@)/$@.xml
 SUITES := $(addprefix test-,evening outages migrations partial random field selftest edits operations reinstall interrupted joining removal disks \
-  backup mirror networks manager day brought adoption ceph-ansible bootstrap resumed installer fourth release night services rooms second-year pools mirrored)
+  backup mirror networks evpn manager day brought adoption ceph-ansible bootstrap resumed installer fourth release night services rooms second-year pools mirrored)
 # Ansible without the work that each run would repeat.
 QUICK := env PATH="$(CURDIR)/build/quick:$$PATH"
 MOLECULE := $(QUICK) $(LIMITED) molecule
@@ -267,6 +267,7 @@ test-pools: venv ## test local disks, NFS and a SAN, on User Mode Linux
 test-mirrored: venv ## test mirrored pools and a cluster without Ceph, on User Mode Linux
 test-mirror: venv ## test a second cluster
 test-networks: venv ## test isolated networks, security groups and names, and what guests notice of faults
+test-evpn: venv ## test an overlay that extends to a switch
 test-manager: venv console test-api ## test the console in a browser, its API, and a manager that is killed
 test-day: venv $(CONSOLE)/.stamp ## do the 33 tasks of a working day in the console, and count clicks and seconds
 test-brought: venv $(NEWEST)/.stamp $(TOOLS) ## test the installed collection on servers, an inventory and an OVA that others made

@@ -157,6 +157,11 @@ options:
         description: UDP port of the overlay.
         type: int
         default: 4789
+      evpn:
+        description: Whether a routing daemon adds further addresses to the flood list. These are then left alone.
+        type: bool
+        default: false
+        version_added: 1.2.0
   state: &state
     description:
       - Whether the link should exist. V(absent) removes the bridge, bond or VLAN. The addresses of a bridge or bond

@@ -64,7 +64,9 @@ EXAMPLES = r"""
 
 RETURN = r"""
 node:
-  description: The processors, memory, system disk, rules, pools and domains, as M(cairn.hci.node_info) returns them.
+  description:
+    - The processors, memory, system disk, rules, pools and domains, as M(cairn.hci.node_info) returns them.
+    - C(evpn_down) has the other ends of the EVPN sessions that are down, and is null if FRR doesn't answer.
   returned: with O(node)
   type: dict
 rules:

@@ -47,6 +47,7 @@ CODES = {
     "libvirt": Kind(ERROR, "maintenance/nodes"),
     "system_disk": Kind(ERROR, "recovery/full#a-nodes-system-disk"),
     "ovn": Kind(ERROR, "setup/guest-networks"),
+    "evpn": Kind(WARNING, "setup/evpn#when-a-session-is-down"),
     "rules": Kind(ERROR, "setup/firewalls#a-firewall-on-the-nodes"),
     "certificate": Kind(ERROR, "maintenance/secrets#certificates"),
     "updates": Kind(NOTICE, "maintenance/rolling"),

@@ -8,7 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping
 from datetime import datetime, timedelta
 
 from ansible_collections.cairn.hci.plugins.module_utils.health.codes import problem
@@ -40,13 +40,24 @@ def silent(name: str, members: Mapping[str, Object], why: str = "") -> Problem:
 
 
 def own_problems(name: str, facts: Object) -> Iterator[Problem]:
-    """A full system disk, a libvirt that does not answer, and rules that are not in effect."""
+    """A full system disk, a libvirt that does not answer, rules that are not in effect, and sessions that are down."""
     for text in check_space(facts):
         yield problem("system_disk", f"{name}: {text}", name)
     if error := facts.get("libvirt_error"):
         short = f"libvirt on {name} does not answer. Its VMs run, but can't be changed."
         yield problem("libvirt", f"{name}: {error}", name, short=short)
     yield from rule_problems(name, facts.get("rules", {}))
+    yield from evpn_problems(name, facts.get("evpn_down", []))
+
+
+def evpn_problems(name: str, down: Iterable[str] | None, away: Container[str] = ()) -> Iterator[Problem]:
+    """A node's EVPN sessions that are `down`, except to nodes that are `away`. None means that FRR doesn't answer."""
+    if down is None:
+        short = f"{name}: FRR does not answer, so its VMs are cut off from EVPN"
+        yield problem("evpn", f"{short}; run site.yml, and see 'journalctl -u frr' there.", name, short=f"{short}.")
+    elif ends := [one for one in down if one not in away]:
+        short = f"{name}: EVPN has no session with {', '.join(ends)}"
+        yield problem("evpn", f"{short}; see \"vtysh -c 'show bgp neighbors'\" there.", name, short=f"{short}.")
 
 
 def rule_problems(name: str, states: Mapping[str, str]) -> Iterator[Problem]:

@@ -20,7 +20,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.look.ceph import can_ask
 from ansible_collections.cairn.hci.plugins.module_utils.look.etcd import query_etcd
 from ansible_collections.cairn.hci.plugins.module_utils.look.ovn import query_ovn
 from ansible_collections.cairn.hci.plugins.module_utils.look.pacemaker import describe_cluster, is_at_rest
-from ansible_collections.cairn.hci.plugins.module_utils.network import protection
+from ansible_collections.cairn.hci.plugins.module_utils.network import evpn, protection
 from ansible_collections.cairn.hci.plugins.module_utils.node import causes, system
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claims, stamps
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
@@ -40,6 +40,7 @@ def glance() -> Object:
         "domains": found["domains"],
         "libvirt_error": found["libvirt_error"],
         "rules": protection.states(),
+        "evpn_down": evpn.sessions_down(),
         "pools": pools.rooms(),
         "ha": {"causes": causes.found_here(ROOT)},
     }

@@ -39,7 +39,12 @@ def live_vxlan(node: NodeNetwork, name: str) -> Object | None:
         if link_kind(node.links[entry]) == "vxlan":
             data = info(node.links[entry])
             remotes = [str(item["dst"]) for item in node.flood if item.get("ifname") == entry and item.get("dst")]
-            return {"id": data.get("id"), "local": data.get("local"), "remotes": remotes, "port": data.get("port")}
+            found = {"id": data.get("id"), "local": data.get("local"), "remotes": remotes, "port": data.get("port")}
+            saved = networkd.read_vxlan(node.files, [entry]) or {}
+            if saved.get("evpn"):
+                # The other entries are FRR's.
+                found |= {"remotes": [one for one in remotes if one in saved["remotes"]], "evpn": True}
+            return found
     return None
 
 
@@ -274,6 +279,11 @@ def complete_addresses(wanted: Object, given: list[str] | None, kept: Object, el
     return chosen | {"details": details.still_valid(kept["details"], chosen, reached)}
 
 
+def as_saved(vxlan: Object) -> Object:
+    """An overlay's options as they are read back, with `evpn` only if it is true."""
+    return {key: value for key, value in vxlan.items() if key != "evpn" or value}
+
+
 def complete(node: NodeNetwork, wanted: Object, task: Task) -> Object:
     """Complete the options: those that aren't set get the node's current values (see `inherited`)."""
     name, joins = wanted["name"], wanted["type"] in networkd.JOINING
@@ -294,7 +304,7 @@ def complete(node: NodeNetwork, wanted: Object, task: Task) -> Object:
         "mtu": wanted["mtu"] or kept["mtu"],
         "mac": mac if joins else None,
         **layer3,
-        "vxlan": wanted["vxlan"] or kept["vxlan"],
+        "vxlan": as_saved(wanted["vxlan"]) if wanted["vxlan"] else kept["vxlan"],
         **vlan(node, wanted, kept, task),
         "cards": cards(node, [name, *ports]),
         "client_id": kept["client_id"] if "dhcp" in layer3["addresses"] else None,

@@ -54,6 +54,7 @@ OPTIONS: Object = {
             "local": {"type": "str", "required": True},
             "remotes": {"type": "list", "elements": "str", "required": True},
             "port": {"type": "int", "default": network_checks.VXLAN_PORT},
+            "evpn": {"type": "bool", "default": False},
         },
     },
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},

@@ -21,6 +21,8 @@ PREFIX = f"{DIRECTORY}/05-cairn-"
 HEADER = "# Written by cairn.hci (module bridge). The next run undoes other changes.\n"
 DETAILS = "# Kept from the configuration that cairn.hci took over.\n"
 FLOOD = "00:00:00:00:00:00"
+# Marks a VXLAN device whose flood list also has entries from FRR.
+EVPN = "overlay with EVPN"
 WORDS = ("dhcp", "auto")
 # Links that are made of others, their ports.
 JOINING = ("bridge", "bond")
@@ -272,6 +274,7 @@ def vxlan_files(wanted: Object) -> dict[str, str]:
         ("Independent", "yes"),
     ]
     flood: list[Section] = [("BridgeFDB", [("MACAddress", FLOOD), ("Destination", ip)]) for ip in vxlan["remotes"]]
+    flood += [("Network", [("Description", EVPN)])] if vxlan.get("evpn") else []
     return {
         path(name, "netdev"): render([("NetDev", itself), ("VXLAN", tunnel)]),
         path(name, "network"): port(wanted, name, flood),
@@ -365,6 +368,7 @@ def read_vxlan(found: dict[str, str], names: list[str]) -> Object | None:
                 "local": first(netdev, "VXLAN", "Local"),
                 "remotes": section_values(found.get(path(name, "network")), "BridgeFDB", "Destination"),
                 "port": decimal(first(netdev, "VXLAN", "DestinationPort")),
+                **({"evpn": True} if first(found.get(path(name, "network")), "Network", "Description") == EVPN else {}),
             }
     return None
 

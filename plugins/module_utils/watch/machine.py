@@ -15,7 +15,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.network import protection
+from ansible_collections.cairn.hci.plugins.module_utils.network import evpn, protection
 from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher, pause
 
 INTERFACES = Path("/sys/class/net")
@@ -44,9 +44,9 @@ def machine(watcher: Watcher, bell: threading.Event) -> None:
 
 
 def rules(watcher: Watcher, bell: threading.Event) -> None:
-    """Report whether the rules that protect VMs and tunnels are in effect. Listing them can take seconds."""
+    """Report whether the rules that protect VMs and tunnels are in effect, and EVPN. Listing them can take seconds."""
     while True:
-        watcher.say(rules=protection.states())
+        watcher.say(rules=protection.states(), evpn_down=evpn.sessions_down())
         pause(bell, RULES_SECONDS)
 
 

@@ -52,6 +52,7 @@ CLUSTER_WIDE = (
     "network_security_groups",
     "network_balancers",
     "network_bgp",
+    "network_evpn",
     "network_dns",
     "network_one_by_one",
     "ha_enabled",

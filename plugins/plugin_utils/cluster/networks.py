@@ -251,6 +251,7 @@ def _plan_node(node: Machine, peers: dict[str, str]) -> NetworkPlan:
                 "id": options["vni"],
                 "local": str(own.ip),
                 "remotes": [peers[peer] for peer in sorted(peers, key=natural) if peer != node.name],
+                **({"evpn": True} if options.get("evpn") else {}),
             },
         }
         for name, options in (node.get("network_overlays") or {}).items()

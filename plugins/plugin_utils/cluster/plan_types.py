@@ -224,8 +224,18 @@ class ProtectionPlan(TypedDict):
     addresses: list[str]  # matches for their IP addresses
     groups: dict[str, Object]  # by name, its `members` and `rules`
     bound: Object | None  # the sets for interfaces that can only use their own addresses
-    overlays: Object | None  # the `peers` that may send into the overlays with these `vnis`
+    overlays: Object | None  # the `peers` that may send into the overlays with these `vnis`; `outside`, likewise
     limited: NotRequired[Object | None]  # the interfaces that can't send everything, and their rules
+
+
+class EvpnPlan(TypedDict):
+    """EVPN for overlays. Its neighbors are not here, because they have passwords."""
+
+    asn: int
+    origin: str  # the site of origin of the cluster's routes
+    reflectors: list[str]
+    shared: list[Object]  # the `vni` and the route `target` of each overlay with EVPN
+    private: list[int]  # the VNIs of the other overlays
 
 
 class DnsPlan(TypedDict):
@@ -330,6 +340,7 @@ class Plan(StorageParts, VmParts):
     services: ServicesPlan | None  # None if there is nothing to set up or to remove
     mirror: MirrorPlan | None  # None without a second cluster
     ovn: OvnPlan | None  # None without isolated networks
+    evpn: EvpnPlan | None  # None if no overlay uses it
     leases: LeasePlan | None  # None if no VM has or awaits an address from a pool
     unused_groups: list[str]  # the security groups that no VM has
     protection: ProtectionPlan | None  # None if nothing on a bridge or overlay is protected

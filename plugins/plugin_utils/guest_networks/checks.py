@@ -41,8 +41,7 @@ _NAME = re.compile(r"[a-z][a-z0-9_-]*", re.IGNORECASE)
 # The role ovn adds -ovn to the name of the bridge, for an interface of its own.
 LONGEST_UPLINK = 11
 SMALLEST = 8  # addresses
-# The role ovn writes these before it installs FRR and OVN. Servers may have either for other purposes.
-FRR_UNIT = "/etc/systemd/system/frr.service.d/cairn.conf"
+# The role ovn writes it before it installs OVN, which servers may have for other purposes.
 OVN_UNIT = "/etc/systemd/system/ovn-controller.service.d/cairn-ovn.conf"
 
 
@@ -56,7 +55,6 @@ def check(inventory: Inventory, problems: Problems) -> None:
     ranges = {name: _check_network(name, inventory, networks, problems) for name in inventory.isolated}
     problems.extend("", _check_overlaps(inventory, ranges, outside))
     problems.extend("", _check_own_networks(inventory, ranges, outside))
-    _check_bgp(inventory, problems)
     vms = [vm for vm in inventory.present() if vm.name not in bad]
     for vm in vms:
         problems.extend(vm.name, _check_vm(vm, inventory, ranges, outside))
@@ -175,33 +173,6 @@ def _router_of(network: str, networks: VmNetworks, *, hides: bool) -> str | None
         return None
     translated = all(is_translated(router, str(one)) for one in networks[network].cidrs)
     return listed(router["address"])[0].partition("/")[0] if translated == hides else None
-
-
-def _check_bgp(inventory: Inventory, problems: Problems) -> None:
-    """Check the neighbors, and that FRR isn't in use for something else."""
-    options = inventory.cluster("network_bgp")
-    if not options or not inventory.isolated:
-        return
-    for neighbor in options["neighbors"]:
-        attempt(problems, "", ip.parse, neighbor["address"], "network_bgp.neighbors")
-        # FRR would write the whole line to its journal.
-        if not re.fullmatch(r"\S*", neighbor.get("password") or ""):
-            problems.add(
-                "",
-                mistake(
-                    "network_bgp", f"network_bgp.neighbors: the password of {neighbor['address']} can't have spaces."
-                ),
-            )
-    for node in inventory.nodes.values():
-        files = (node.facts or {}).get("files") or {}
-        if "/etc/frr/frr.conf" in files and FRR_UNIT not in files:
-            problems.add(
-                node.name,
-                mistake(
-                    "network_bgp",
-                    "network_bgp would replace its own /etc/frr/frr.conf; announce the networks there, or remove FRR.",
-                ),
-            )
 
 
 def _check_names(inventory: Inventory) -> Iterator[str]:

@@ -19,6 +19,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import ProtectionPlan
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import bgp
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import parse_groups
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 
@@ -151,7 +152,10 @@ def protected_overlays(inventory: Inventory) -> Object | None:
     if not storage or not overlays:
         return None
     (peers,) = matches("saddr", [ip.network(storage["cidr"], "network_storage.cidr")])
-    return {"peers": peers, "vnis": sorted(options["vni"] for options in overlays.values())}
+    found: Object = {"peers": peers, "vnis": sorted(options["vni"] for options in overlays.values())}
+    if (shared := bgp.shared(inventory)) and (outside := matches("saddr", bgp.endpoints(inventory))):
+        found["outside"] = {"peers": outside[0], "vnis": sorted(options["vni"] for options in shared.values())}
+    return found
 
 
 def protection_of(

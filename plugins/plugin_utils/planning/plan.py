@@ -38,7 +38,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types impor
     Plan,
     StorageParts,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import dns, protection
+from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import bgp, dns, protection
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import plan as guest_networks
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import unused_groups
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha import plan as ha_plan
@@ -184,6 +184,7 @@ def build(
         "services": services.plan(inventory),
         "mirror": mirror.plan(inventory),
         "ovn": guest_networks.plan(inventory),
+        "evpn": bgp.plan(inventory, store["fsid"], mons),
         "leases": inventory.leases,
         "unused_groups": unused_groups(inventory),
         "protection": protection.plan(inventory),

@@ -41,7 +41,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import 
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import Plan
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, Schema
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import checks as guest_networks
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import dns, leases
+from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import bgp, dns, leases
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha import checks as ha_checks
 from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import manager_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning import (
@@ -71,7 +71,7 @@ Fetch: TypeAlias = Callable[[list[str]], Mapping[str, str]]
 # They need nodes whose own variables are right.
 CLUSTER_CHECKS = (
     *(check_external, etcd.check, adoption.check, networks.check, settings.check),
-    *(dns.check, members.check, kernel_options.check, kinds.check),
+    *(bgp.check, dns.check, members.check, kernel_options.check, kinds.check),
 )
 
 

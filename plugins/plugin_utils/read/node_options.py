@@ -34,6 +34,7 @@ def packages(read: Read, *, monitored: bool, ceph: bool = True) -> list[str]:
         read("network_isolated"),
     )
     pools = (read("storage_pools") or {}).values()
+    evpn = any(one.get("evpn") for one in (read("network_overlays") or {}).values())
     parts = (
         (True, _usable(base["base_required_packages"], ceph=ceph)),
         (not ceph, base["base_etcd_packages"]),
@@ -47,7 +48,7 @@ def packages(read: Read, *, monitored: bool, ceph: bool = True) -> list[str]:
         (read("network_dns"), ["knot"]),
         (read("mirror_sites"), base["base_mirror_packages"]),
         (isolated, base["base_ovn_packages"]),
-        (isolated and read("network_bgp"), base["base_bgp_packages"]),
+        (evpn or (isolated and read("network_bgp")), base["base_bgp_packages"]),
         (monitored, base["base_monitoring_packages"]),
         (monitored and ha, base["base_ha_monitoring_packages"]),
     )

@@ -23,6 +23,12 @@
     tasks_from: units
   when: cairn_plan.ovn is not none and inventory_hostname in cairn_plan.nodes
 
+- name: Mark FRR as ours
+  ansible.builtin.include_role:
+    name: cairn.hci.network
+    tasks_from: units
+  when: (cairn_plan.ovn is not none or cairn_plan.evpn is not none) and inventory_hostname in cairn_plan.nodes
+
 # The apt-get of a killed run may still be at work, and a power cut leaves packages half installed.
 - name: Finish an interrupted package installation
   ansible.builtin.command: dpkg --configure -a --force-confdef --force-confold

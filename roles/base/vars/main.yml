@@ -58,7 +58,7 @@ base_pool_packages:
 
 # Installed only if there are isolated networks.
 base_ovn_packages: [nftables, openvswitch-switch, ovn-central, ovn-host, python3-openvswitch]
-# They are also announced over BGP if there are neighbors.
+# For network_bgp, and for overlays with EVPN.
 base_bgp_packages: [frr, frr-pythontools]
 
 # A node is either a full member of the cluster or a remote node; the packages of the two conflict.

@@ -132,6 +132,42 @@ argument_specs:
                 type: str
                 no_log: true
                 description: The password of the sessions, as set on the router.
+      network_evpn:
+        type: dict
+        version_added: 1.2.0
+        description: How the overlays with C(evpn=true) reach machines outside the cluster. It needs Debian 13, and a storage network with IPv4.
+        options:
+          asn:
+            type: int
+            required: true
+            description: The number of the cluster's autonomous system, such as 65010. O(network_bgp) must have the same.
+          reflectors:
+            type: list
+            elements: str
+            description: The nodes that have sessions with the neighbors, and reflect all routes. The default is those with a monitor or with etcd.
+          neighbors:
+            type: list
+            elements: dict
+            default: []
+            description: The switches, routers or hosts outside the cluster that speak EVPN.
+            options:
+              address:
+                type: str
+                required: true
+                description: The IPv4 address of the neighbor.
+              asn:
+                type: int
+                required: true
+                description: The number of its autonomous system, which may be the cluster's.
+              password:
+                type: str
+                no_log: true
+                description: The password of the sessions, as set on the neighbor.
+          endpoints:
+            type: list
+            elements: str
+            default: []
+            description: The addresses or ranges from which tunnels are accepted, besides the storage network and the neighbors.
       network_dns:
         type: dict
         description: A DNS zone with the names and addresses of all VMs and nodes, for everybody. By default, there is none.
@@ -267,6 +303,15 @@ argument_specs:
       mtu:
         type: int
         description: The MTU in bytes. The default is 50 less than the MTU of the storage network.
+      evpn:
+        type: bool
+        default: false
+        version_added: 1.2.0
+        description: Whether the overlay extends to the neighbors in C(network_evpn).
+      route_target:
+        type: str
+        version_added: 1.2.0
+        description: The route target for EVPN, which all ends must share. The default is the cluster's C(asn) and the C(vni), such as C(65010:100).
 
   network_isolated:
     short_description: One network of network_isolated

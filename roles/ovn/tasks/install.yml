@@ -51,5 +51,8 @@
     and ovn_lacking | difference(ansible_play_hosts) | length == 0
 
 - name: Announce the networks to your own routers
-  ansible.builtin.include_tasks: bgp.yml
+  ansible.builtin.include_role:
+    name: cairn.hci.network
+    tasks_from: frr
+    rolespec_validate: false
   when: lookup('cairn.hci.checked', 'network_bgp') is truthy

@@ -1,7 +1,10 @@
 ---
 # Included by the role vm when no VM uses OVN any more. An interrupted run may have removed some of it.
 - name: Stop announcing networks
-  ansible.builtin.include_tasks: silence.yml
+  ansible.builtin.include_role:
+    name: cairn.hci.network
+    tasks_from: frr
+    rolespec_validate: false
 
 - name: Remove the VMs in isolated networks from /etc/hosts
   ansible.builtin.blockinfile:

@@ -2,4 +2,4 @@
 # Included by the role base, before it installs the packages.
 - name: Prevent each node from starting databases of its own
   cairn.hci.config_file:
-    files: "{{ ovn_files + (lookup('cairn.hci.checked', 'network_bgp') is truthy) | ternary([ovn_frr_unit], []) }}"
+    files: "{{ ovn_files }}"

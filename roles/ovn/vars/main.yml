@@ -61,11 +61,6 @@ ovn_files:
   - path: /etc/systemd/system/ovs-vswitchd.service.d/cairn-ovn.conf
     content: "{{ lookup('ansible.builtin.template', 'switch.conf.j2') }}"
 
-# It is there before the package is, which tells an administrator's own FRR from ours.
-ovn_frr_unit:
-  path: /etc/systemd/system/frr.service.d/cairn.conf
-  content: "[Unit]\nDescription=FRRouting, which announces the isolated networks\n"
-
 # What earlier runs have left on the node. remove.yml looks itself, because the facts may lack the files.
 _ovn_there: >-
   {{ _ovn_left.files | map(attribute='path') if _ovn_left is defined

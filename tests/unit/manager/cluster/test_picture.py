@@ -391,3 +391,13 @@ def test_claims_are_forgotten_when_no_node_answers(healthy: Recording) -> None:
     for node in healthy.known.machines:
         healthy.watch.hear(node, None)
     assert not healthy.known.claims
+
+
+def test_an_evpn_session_that_is_down_is_a_problem_until_it_is_back(healthy: Recording) -> None:
+    for down, texts in (
+        (["192.0.2.1", "node3"], ["node2: EVPN has no session with 192.0.2.1, node3."]),
+        (None, ["node2: FRR does not answer, so its VMs are cut off from EVPN."]),
+        ([], []),
+    ):
+        healthy.watch.hear("node2", {"at": 9, "evpn_down": down})
+        assert [one.text for one in healthy.problems] == texts

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-
 import pytest
 
 from tests.unit.roles.common import evaluate
@@ -19,7 +17,6 @@ NETWORKS = {
     "alone": {"cidrs": ["10.2.0.0/24"], "router": None, "reached": False, "routed": []},
     "green": {"cidrs": PUBLIC, "router": "public", "reached": True, "routed": PUBLIC},
 }
-BGP = {"asn": 65010, "neighbors": [{"address": "192.0.2.1", "asn": 65000, "password": "secret"}]}
 
 
 @pytest.fixture(scope="module")
@@ -28,13 +25,8 @@ def written(tmp_path_factory: pytest.TempPathFactory) -> dict[str, str]:
     ovn = {"central": ["node1", "node2", "node3"], "routers": ROUTERS, "networks": NETWORKS, "hosts": ["fd00::1"]}
     variables = {
         "cairn_plan": {"nodes": NODES, "ovn": ovn},
-        "network_bgp": BGP,
-        "_ovn_forwarding": {"stdout_lines": ["1", "0"]},
         "ovn_uplink": "lan",
-        "more": {
-            "frr.conf": "{{ lookup('ansible.builtin.template', 'frr.conf.j2') }}",
-            "uplink.conf": "{{ lookup('ansible.builtin.template', 'uplink.conf.j2') }}",
-        },
+        "more": {"uplink.conf": "{{ lookup('ansible.builtin.template', 'uplink.conf.j2') }}"},
     }
     files = "ovn_files | items2dict('path', 'content') | combine(more)"
     return dict(evaluate(tmp_path_factory.mktemp("ovn"), "ovn", files, variables, "node4"))
@@ -67,15 +59,3 @@ def test_a_node_has_one_way_to_each_network_with_a_router(written: dict[str, str
         "Destination=2001:db8:1::/64",
         "Gateway=2001:db8::51",
     ]
-
-
-def test_bgp_leaves_forwarding_alone(written: dict[str, str]) -> None:
-    lines = written["frr.conf"].splitlines()
-    assert [line for line in lines if line.endswith(" forwarding")] == ["ip forwarding", "no ipv6 forwarding"]
-    # A node without an IPv4 address needs one as its ID.
-    assert any(re.fullmatch(r" bgp router-id (\d+\.){3}\d+", line) for line in lines)
-
-
-def test_only_networks_without_nat_are_announced(written: dict[str, str]) -> None:
-    announced = [line.strip() for line in written["frr.conf"].splitlines() if line.startswith("  network")]
-    assert announced == ["network 198.51.100.0/24 route-map public", "network 2001:db8:1::/64 route-map public"]

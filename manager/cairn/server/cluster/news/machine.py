@@ -49,6 +49,7 @@ class Machine:
     causes: Sequence[dict[str, Any]] = ()  # the links and disks that it finds at fault
     pooled: Mapping[str, Mapping[str, str]] = field(default_factory=dict)  # from pools, by VM and interface
     rules: Mapping[str, str] = field(default_factory=dict)  # whether those of nftables are loaded, by their names
+    evpn_down: Sequence[str] | None = ()  # the other ends of its sessions that are down; None if FRR doesn't answer
     pools: Mapping[str, dict[str, Any]] = field(default_factory=dict)  # those outside Ceph, as it sees them
     listings: Mapping[str, Listing] = field(default_factory=dict)  # of these; they stay while it doesn't answer
 
@@ -72,6 +73,7 @@ class Machine:
             self.addresses = news.get("addresses", self.addresses)
             self.pooled = news.get("pooled", self.pooled)
             self.rules = news.get("rules", self.rules)
+            self.evpn_down = news.get("evpn_down", self.evpn_down)
             if "pools" in news:
                 self.pools = news["pools"]
                 self.listings = {pool: one for pool, one in self.listings.items() if pool in (*self.pools, FILES)}
@@ -82,7 +84,8 @@ class Machine:
     def _noticeable(self) -> tuple[object, ...]:
         """Return all whose change means that something has happened."""
         faults = self.causes, self.rules, [(one["error"], one.get("degraded")) for one in self.pools.values()]
-        return self.answers, self.libvirt, self.current, self.addresses, self.pooled, faults, events(self.domains)
+        addresses = self.addresses, self.pooled
+        return self.answers, self.libvirt, self.current, addresses, faults, self.evpn_down, events(self.domains)
 
     def _take_domains(self, news: Mapping[str, Any]) -> None:
         """Take the domains, or that libvirt doesn't answer; then, the last ones stay."""

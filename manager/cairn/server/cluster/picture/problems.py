@@ -63,6 +63,7 @@ def _nodes(known: Known, state: State) -> Iterator[Found]:
     """Yield what is wrong with nodes. One that is drained or asleep may be off."""
     members = known.pacemaker.nodes if known.pacemaker else {}
     answering = {name for name, machine in known.machines.items() if machine.answers}
+    away = {node.name for node in state.nodes if node.state in AWAY}
     for node in state.nodes:
         name = node.name
         if known.pacemaker and node.state not in (NodeState.DRAINED, NodeState.ASLEEP):
@@ -73,6 +74,7 @@ def _nodes(known: Known, state: State) -> Iterator[Found]:
             yield from nodes.own_problems(name, {"libvirt_error": "libvirt does not answer."})
         if name in answering:
             yield from nodes.rule_problems(name, known.machines[name].rules)
+            yield from nodes.evpn_problems(name, known.machines[name].evpn_down, away)
 
 
 def _storage(known: Known, state: State) -> Iterator[Found]:

@@ -561,3 +561,18 @@ def test_a_renamed_overlay_does_not_take_the_tunnel_from_its_vms() -> None:
     item = wanted("green", vxlan={"id": 100, "local": "10.10.0.1", "remotes": ["10.10.0.2"], "port": 4789})
     with pytest.raises(ResourceError, match="VNI 100 already belongs to blue"):
         network_checks.check(node, item, Task.of([item]), set())
+
+
+@pytest.mark.parametrize(
+    ("evpn", "flood", "changes"),
+    [(True, [2, 250], False), (False, [2, 250], True), (True, [250], True), (False, [2], False)],
+)
+def test_only_an_overlay_with_evpn_keeps_other_entries_of_its_flood_list(evpn, flood, changes) -> None:
+    tunnel = {"id": 100, "local": "10.10.0.1", "port": 4789}
+    item = wanted("blue", ports=[], addresses=[], vxlan=tunnel | {"remotes": ["10.10.0.2"], "evpn": evpn})
+    node = converged(FRESH, bridge.complete(FRESH, item, NONE))
+    device = link("vxlan100", master="blue", linkinfo={"info_kind": "vxlan", "info_data": tunnel})
+    entries = [{"ifname": "vxlan100", "dst": f"10.10.0.{number}"} for number in flood]
+    node = replace(node, links=node.links | {"vxlan100": device}, flood=entries)
+    assert bool(plan(node, item)) is changes
+    assert bool(plan(node, wanted("blue"))) is changes

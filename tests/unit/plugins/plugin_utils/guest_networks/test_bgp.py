@@ -1,0 +1,76 @@
+"""EVPN: the plan, and one sentence for each mistake."""
+
+from __future__ import annotations
+
+import pytest
+
+SWITCH = {"address": "192.0.2.1", "asn": 65000}
+
+
+@pytest.fixture
+def evpn(world):
+    world.nodes["network_overlays"] = {"blue": {"vni": 100, "evpn": True}, "red": {"vni": 200}}
+    world.nodes["network_evpn"] = {"asn": 65010, "neighbors": [SWITCH], "endpoints": ["192.0.2.0/28", "10.7.0.1"]}
+    return world
+
+
+def test_the_plan(evpn):
+    plan = evpn.plan()
+    assert plan["evpn"]["reflectors"] == ["node1", "node2", "node3"]
+    assert (plan["evpn"]["shared"], plan["evpn"]["private"]) == ([{"vni": 100, "target": "65010:100"}], [200])
+    assert [one["vxlan"].get("evpn") for one in plan["nodes"]["node1"]["overlays"]] == [True, None]
+    outside = {"peers": "ip saddr { 10.7.0.1/32, 192.0.2.0/28 }", "vnis": [100]}
+    assert plan["protection"]["overlays"]["outside"] == outside
+
+
+def test_settings_without_an_overlay_do_nothing(evpn):
+    del evpn.nodes["network_overlays"]["blue"]
+    evpn.facts["node1"]["files"] = {"/etc/frr/frr.conf": {}}
+    plan = evpn.plan()
+    assert plan["evpn"] is None
+    assert "outside" not in plan["protection"]["overlays"]
+
+
+@pytest.mark.parametrize(
+    ("settings", "sentence"),
+    [
+        ({"reflectors": ["node9"]}, "network_evpn.reflectors: node9 is not a node"),
+        ({"endpoints": ["10.0.0.1/8"]}, "'10.0.0.1/8' is not an IPv4 address or range"),
+        ({"neighbors": [SWITCH | {"address": "2001:db8::1"}]}, "2001:db8::1 has IPv6"),
+        ({"neighbors": [SWITCH | {"address": "switch"}]}, "network_evpn.neighbors"),
+        ({"neighbors": [SWITCH | {"password": "a\nb"}]}, "the password of 192.0.2.1 can't have spaces"),
+        ({"neighbors": [SWITCH, SWITCH]}, "192.0.2.1"),
+    ],
+)
+def test_wrong_settings(evpn, settings, sentence):
+    evpn.nodes["network_evpn"] |= settings
+    (found,) = evpn.errors()
+    assert sentence in found
+
+
+@pytest.mark.parametrize("target", ["100", "65535:0", "70000:70000", "1:4294967296", "1:2\n exit", "65010:100"])
+def test_wrong_route_targets(evpn, target):
+    evpn.nodes["network_overlays"]["red"] |= {"evpn": True, "route_target": target}
+    (found,) = evpn.errors()
+    assert "network_overlays.red.route_target" in found
+
+
+@pytest.mark.parametrize(
+    ("change", "sentence"),
+    [
+        (lambda world: world.nodes.pop("network_evpn"), "network_overlays.blue.evpn needs network_evpn"),
+        (lambda world: world.facts["node2"].update(version="12"), "node2 has Debian 12"),
+        (lambda world: world.facts["node2"].update(files={"/etc/frr/frr.conf": {}}), "would replace its own"),
+    ],
+)
+def test_what_it_needs(evpn, change, sentence):
+    change(evpn)
+    assert any(sentence in one for one in evpn.errors())
+
+
+def test_one_frr_has_one_number_and_one_session_with_an_address(evpn):
+    evpn.nodes |= {"network_isolated": {"x": {"cidr": "10.1.0.0/24"}}, "network_bgp": {"asn": 1, "neighbors": [SWITCH]}}
+    assert evpn.errors() == [
+        "network_evpn.asn is 65010, but network_bgp.asn is 1; make them equal.",
+        "network_evpn.neighbors: 192.0.2.1 is in network_bgp, too; use another of its addresses for one of them.",
+    ]
