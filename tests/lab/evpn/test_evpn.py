@@ -12,7 +12,7 @@ from tests.lab.harness.machines import Machines
 
 pytestmark = pytest.mark.lab("evpn")
 
-SWITCH, WIDE, OWN = "10.131.1.53", "172.16.0.10", "172.17.0.10"
+SWITCH, WIDE, OWN = "10.133.1.53", "172.16.0.10", "172.17.0.10"
 PASSWORD = "Secret-of-EVPN"
 # node3 can't reach a macvlan on its own interface, so it is a reflector whose session with the switch is down.
 EVPN = {
@@ -30,7 +30,7 @@ router bgp 65000
  neighbor nodes peer-group
  neighbor nodes remote-as 65010
  neighbor nodes password {PASSWORD}
- bgp listen range 10.131.1.0/24 peer-group nodes
+ bgp listen range 10.133.1.0/24 peer-group nodes
  address-family l2vpn evpn
   neighbor nodes activate
   advertise-all-vni
