@@ -40,8 +40,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import Plan
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, Schema
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import checks as guest_networks
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import bgp, dns, leases
+from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import checks as guest_networks
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha import checks as ha_checks
 from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import manager_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning import (

@@ -49,9 +49,9 @@ for one in 100:16 200:17; do
     ip -n switch link add br$vni up type bridge; ip -n switch address add 172.${{one#*:}}.0.53/24 dev br$vni
     ip -n switch link add vx$vni master br$vni up type vxlan id $vni local {SWITCH} dstport 4789 nolearning
 done
-install -d -o frr /run/frr-switch /run/frr/switch; cat > /run/frr-switch/bgpd.conf; : > /run/frr-switch/zebra.conf
+install -d -o frr /run/switch /run/frr/switch; cat > /run/switch/bgpd.conf; : > /run/switch/zebra.conf
 for daemon in zebra bgpd; do
-    systemd-run --unit=switch-$daemon ip netns exec switch /usr/lib/frr/$daemon -N switch -f /run/frr-switch/$daemon.conf
+    systemd-run --unit=switch-$daemon ip netns exec switch /usr/lib/frr/$daemon -N switch -f /run/switch/$daemon.conf
 done"""
 START_MACHINE = """set -e
 ip netns add {0}; ip link add tap-{0} master {0} up type veth peer name eth0 netns {0}
@@ -76,7 +76,9 @@ def machines(site):
 
 
 def reaches(machines, place, address):
-    return machines.ask(PLACES[place], f"ip netns exec {place} ping -c 3 -i 0.2 -W 1 {address} >&2 && echo yes") == "yes"
+    return (
+        machines.ask(PLACES[place], f"ip netns exec {place} ping -c 3 -i 0.2 -W 1 {address} >&2 && echo yes") == "yes"
+    )
 
 
 def await_switch(machines):
