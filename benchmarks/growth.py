@@ -37,7 +37,7 @@ WITH_DISKS = 3
 WINDOW = "{0:02}:00-{0:02}:59".format((time.gmtime().tm_hour + 12) % 24)
 PROTECTED = [int(one) for one in os.environ.get("PROTECTED", "").split()]
 # The highly available VMs that have been added to the first ten.
-ADDED: list[str] = []
+ADDED: list[int] = []
 
 
 def node(number: int) -> Object:
@@ -56,7 +56,8 @@ def write(count: int, vms: int) -> None:
     # VMs that are off need room, too.
     tree["nodes"]["vars"] |= {"ha_members_max": MEMBERS, "backup_window": WINDOW}
     tree["nodes"]["vars"]["libvirt_cpu_overcommit"] = max([VMS, *PROTECTED])
-    tree["vms"]["hosts"] |= {name: {} for name in ADDED}
+    # With disks, 300 would need 13 GiB. Only the VMs that are added alone have one.
+    tree["vms"]["hosts"] |= {f"ha{number}": {} if number in PROTECTED else {"vm_disks": []} for number in ADDED}
     # Pacemaker would probe each of them on every node, which is too much for processors that all nodes share.
     for number in range(RUNNING + 1, vms + 1):
         tree["vms"]["hosts"][f"vm{number}"] = {"vm_power": "stopped", "vm_ha": False}
@@ -109,7 +110,7 @@ def repeat(bench: Bench, count: int) -> None:
 
 def add_protected(count: int, vms: int, tags: str) -> float:
     """Add highly available VMs until there are that many, with these tags of site.yml; return the seconds."""
-    ADDED[:] = [f"ha{number}" for number in range(RUNNING, vms)]
+    ADDED[:] = range(RUNNING, vms)
     write(count, VMS)
     return measure("ansible-playbook", "playbooks/site.yml", f"--tags={tags}", changes=True)[0]
 

@@ -23,6 +23,7 @@ nodes:
     ceph_timeout: 300
     ha_token_ms: 20000
     ha_remote_timeout: 60
+    ha_start_timeout: 300
     ha_storage_timeout: 10
     network_rollback_timeout: 300
     verify_timeout: 900
