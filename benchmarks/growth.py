@@ -124,9 +124,10 @@ def crowd(bench: Bench, count: int, vms: int) -> float:
 
     def check(before: dict[str, str], what: str) -> None:
         machines.run("node1", "crm_resource --wait")
-        now, fenced = daemons(), machines.run("node1", "stonith_admin --history '*' --quiet").strip()
+        history = machines.run("node1", "stonith_admin --history '*' --output-as=xml")
+        now, fenced = daemons(), re.findall(r'<fence_event [^>]*target="(.*?)"', history)
         if (restarted := [name for name in before if before[name] != now[name]]) or fenced:
-            sys.exit(f"{what} has restarted Pacemaker's daemons on {restarted}, or fenced a node: {fenced}")
+            sys.exit(f"{what} has restarted Pacemaker's daemons on {restarted}, and fenced {fenced}")
 
     before, more = daemons(), vms - RUNNING - len(ADDED)
     bench.add(f"{count} nodes, {more} more highly available VMs", [add_protected(count, vms, "all")], "s")
