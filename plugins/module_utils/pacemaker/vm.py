@@ -474,7 +474,9 @@ class Vms(Domains):
     def start_many(self, hints: Wanted) -> None:
         """Start VMs in waves, if they are many."""
         off = {name for name, power in self.turned.items() if power != "stopped"} - self.places.running.keys()
-        for wave in waves.paced(waves.start_order([one for one in self.wanted if one["name"] in off]), len(self.remote)):
+        for wave in waves.paced(
+            waves.start_order([one for one in self.wanted if one["name"] in off]), len(self.remote)
+        ):
             off.difference_update(wave)
             self.tell(off, hints)
             # Somebody may switch them off meanwhile.

@@ -32,7 +32,7 @@ PAUSE_SECONDS = 1.0
 
 
 def paced(vms: list[T], nodes: int) -> Iterator[list[T]]:
-    """Yield VMs in waves whose size follows Pacemaker's speed, and let it finish each. Yield nothing if they are few."""
+    """Yield VMs in waves whose size follows Pacemaker's speed, and let it finish each; none if the VMs are few."""
     left, size = vms if len(vms) * nodes > FEW else [], max(FIRST // nodes, 1)
     while left:
         began = time.monotonic()

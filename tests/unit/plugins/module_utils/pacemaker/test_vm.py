@@ -9,7 +9,9 @@ from __future__ import annotations
 import json
 import os
 from collections.abc import Callable, Iterator
+from itertools import count
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 from xml.etree import ElementTree as ET
 
@@ -571,8 +573,9 @@ def written(site: Site, monkeypatch: pytest.MonkeyPatch) -> list[dict[str, str]]
         site.patch(before, after)
 
     monkeypatch.setattr(cli, "patch", patch)
-    monkeypatch.setattr(waves, "PROBES_PER_WAVE", 2 * len(NODES))
-    monkeypatch.setattr(waves, "PAUSE_SECONDS", 0)
+    monkeypatch.setattr(waves, "FEW", 2 * len(NODES))
+    monkeypatch.setattr(waves, "FIRST", 2 * len(NODES))
+    monkeypatch.setattr(waves, "time", SimpleNamespace(monotonic=count(0, 15).__next__, sleep=lambda _seconds: None))
     return found
 
 
@@ -581,20 +584,35 @@ def small(*names: str) -> list[dict[str, Any]]:
     return [{"name": name, "vcpus": 1, "memory": "128MiB", "power": "running"} for name in names]
 
 
-def test_many_new_vms_are_probed_in_waves_and_start_together(
+def test_many_new_vms_are_probed_in_waves_and_then_start_in_their_order(
     site: Site, vm: Run, written: list[dict[str, str]]
 ) -> None:
-    vm(vms=small(*"abc"))
-    assert written[:3] == [dict.fromkeys(*one) for one in (("ab", "stopped"), ("abc", "stopped"), ("abc", "running"))]
+    first, second, third = small(*"abc")
+    vm(vms=[first | {"start_after": ["c"]}, second, third])
+    assert written[:2] == [dict.fromkeys(names, "stopped") for names in ("ab", "abc")]
+    assert [sorted(name for name in one if one[name] == "running") for one in written[2:4]] == [[*"bc"], [*"abc"]]
     assert site.running().keys() == set("abc")
-    assert not vm(vms=small(*"abc"))["changed"]
+    assert not vm(vms=[first | {"start_after": ["c"]}, second, third])["changed"]
+
+
+@pytest.mark.parametrize(
+    ("seconds_per_vm", "sizes"), [(0.01, [4, 8, 16, 12]), (3, [4, 5, 5, 5, 5, 5, 5, 5, 1]), (20, [4, *[1] * 36])]
+)
+def test_waves_follow_the_speed_of_pacemaker(seconds_per_vm: float, sizes: list[int], monkeypatch: Any) -> None:
+    found: list[int] = []
+    clock = SimpleNamespace(monotonic=lambda: sum(found) * seconds_per_vm, sleep=lambda _seconds: None)
+    monkeypatch.setattr(waves, "time", clock)
+    monkeypatch.setattr(waves, "_is_idle", lambda: True)
+    for wave in waves.paced(list(range(40)), 16):
+        found += [len(wave)]
+    assert found == sizes
 
 
 def test_vms_that_run_are_handed_over_without_a_wave(site: Site, vm: Run, written: list[dict[str, str]]) -> None:
     xml = "<domain type='test'><name>a</name><memory unit='MiB'>128</memory><os><type>hvm</type></os></domain>"
     site.connections["node2"].defineXML(xml).create()
     vm(vms=small(*"abcd"))
-    assert [one.get("a") for one in written[:3]] == [None, None, "running"]
+    assert [one.get("a") for one in written[:4]] == [None, None, "running", "running"]
 
 
 def test_a_run_that_ends_between_two_waves_is_finished_by_the_next(
