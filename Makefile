@@ -336,9 +336,9 @@ bench: $(patsubst benchmarks/%.py,bench-%,$(filter-out benchmarks/_% $(APART:%=b
 bench-failover: ## measure failovers, also with the defaults of Pacemaker and Ceph
 
 bench-power-loss: export INVENTORY = $(CURDIR)/build/lab-faults/hosts
-bench-power-loss: venv ## measure only the plain loss of power of bench-failover, on a separate lab; takes 40 minutes
+bench-power-loss: venv ## measure only the loss of power of bench-failover, on a separate lab; takes 45 minutes
 	rm -f build/bench/failover-*.json
-	$(RECORDED) $(LIMITED) python benchmarks/failover.py --faults killed
+	$(RECORDED) $(LIMITED) python benchmarks/failover.py --faults killed leader
 
 bench-balance: /usr/bin/hbal ## compare the planner of balance.yml with Ganeti's hbal and hcheck; needs no lab
 

@@ -4,8 +4,8 @@
 
 The faults: `killed` is a loss of power, `cut` a node that has power but stays silent, `power` one whose BMC can't say,
 and `pause_deaf` one that returns just in time. `follower` is a loss of power of a node that leads neither Pacemaker nor
-the monitors, and `crowd` of one with 30 VMs (_crowd.py). `follower` gets a fifth of the runs, and `crowd` a tenth. ONLY
-in the environment selects faults, too.
+the monitors, `leader` of one that leads both, and `crowd` of one with 30 VMs (_crowd.py). These get a fifth, a seventh
+and a tenth of the runs. ONLY in the environment selects faults, too.
 
 Needs a converged lab (INVENTORY); build/lab-faults/hosts is built anew. Each run is a fault of test-outages with all
 its checks. For the baseline, the lab is then recreated with the same VMs and the defaults of Pacemaker, VirtualDomain
@@ -38,7 +38,7 @@ from tests.lab.harness.scenarios import SCENARIOS, Scenario
 from tests.lab.harness.trial import Trial, play
 
 # The defaults never fail over without a BMC, and fence a node that pauses.
-FAULTS = {"ours": ("killed", "follower", "cut", "power", "pause_deaf", "crowd"), "baseline": ("killed", "cut")}
+FAULTS = {"ours": ("killed", "follower", "leader", "cut", "power", "pause_deaf", "crowd"), "baseline": ("killed", "cut")}
 OWN_LAB = Lab("faults")
 WITHIN_SECONDS = 300.0
 # A server's firmware takes minutes. A node of the lab would boot at once, on the cores that start its VMs elsewhere.
@@ -112,12 +112,23 @@ def save_journals(cluster: Cluster, trial: Trial) -> None:
         kept(f"{trial.scenario.name}-{node}").with_suffix(".log").write_bytes(journal)
 
 
+def scenario_on(node: str, cluster: Cluster) -> Scenario:
+    """Return the loss of power, after making a node the busiest."""
+    ansible("playbooks/vm/migrate.yml", "-e", f"vms={','.join(list(cluster.guests)[:2])}", "-e", f"to={node}")
+    return next(one for one in SCENARIOS if one.name == "killed")
+
+
 def scenario(cluster: Cluster, name: str) -> Scenario:
-    """Return a fault. For `follower`, two VMs move to such a node first, as many as the busiest one usually has."""
-    if name == "follower":
-        node = next(node for node in cluster.nodes if node not in {cluster.dc(), cluster.leader()})
-        ansible("playbooks/vm/migrate.yml", "-e", f"vms={','.join(list(cluster.guests)[:2])}", "-e", f"to={node}")
-    found = next(one for one in SCENARIOS if one.name == name.replace("follower", "killed"))
+    """Return a fault. For `follower` and `leader`, two VMs move to such a node, as many as the busiest usually has."""
+    # The node that has been a member for longest becomes the DC.
+    while name == "leader" and (dc := cluster.dc()) != cluster.leader():
+        play(cluster, dataclasses.replace(scenario_on(dc, cluster), within=WITHIN_SECONDS, stall=0))
+    if name == "leader":
+        found = scenario_on(cluster.leader(), cluster)
+    elif name == "follower":
+        found = scenario_on(next(one for one in cluster.nodes if one not in {cluster.dc(), cluster.leader()}), cluster)
+    else:
+        found = next(one for one in SCENARIOS if one.name == name)
     return dataclasses.replace(found, within=WITHIN_SECONDS, stall=0)
 
 
@@ -125,7 +136,7 @@ def trials(cluster: Cluster, kind: str, count: int, faults: list[str]) -> None:
     """Run the faults, and save all results after each run."""
     found: dict[str, list[Object]] = {name: [] for name in FAULTS[kind] if name in faults}
     for name, results in found.items():
-        for number in range(math.ceil(count / {"follower": 5, "crowd": 10}.get(name, 1))):
+        for number in range(math.ceil(count / {"follower": 5, "leader": 7, "crowd": 10}.get(name, 1))):
             results.append(_crowd.measure(cluster) if name == "crowd" else run(cluster, scenario(cluster, name)))
             print(f"{number + 1:2} {name}: {results[-1]}", file=sys.stderr, flush=True)
             kept(kind).write_text(json.dumps(found, indent=1) + "\n")
@@ -182,7 +193,8 @@ def add_ratios(bench: Bench, ours: dict[str, list[Object]], baseline: dict[str, 
     for what, key, how, target in SHARES if theirs else ():
         one, other = ((median if how == "median" else p95)(seconds(runs or [], key)) for runs in (killed, theirs))
         ratio(f"{what} after a loss of power, {how}, as a share of the defaults", one, other, target)
-    both, none = ([each for each in killed + ours.get("follower", []) if each["leads"] == roles] for roles in (2, 0))
+    losses = killed + ours.get("follower", []) + ours.get("leader", [])
+    both, none = ([each for each in losses if each["leads"] == roles] for roles in (2, 0))
     if both and none:
         metric = "failover of the DC and leader, against a node that is neither"
         ratio(metric, median(seconds(both)), median(seconds(none)), "1.3")
