@@ -13,7 +13,8 @@ from tests.unit.roles.common import evaluate
 ROOT = Path(__file__).resolve().parents[4]
 ROLE = ROOT / "roles/monitoring"
 NODES = {f"node{number}": {"address": f"192.0.2.1{number}"} for number in (1, 2, 3)}
-PLAN = {"nodes": NODES, "addresses": NODES, "monitors": [{"name": "node1"}], "speaker": "node1", "ha": {}, "ceph": {}}
+HA = {"members": [{"name": name, "remote": name == "node3"} for name in NODES]}
+PLAN = {"nodes": NODES, "addresses": NODES, "monitors": [{"name": "node1"}], "speaker": "node1", "ha": HA, "ceph": {}}
 HOSTS = {
     "nodes": {"hosts": dict.fromkeys(NODES)},
     "vms": {"hosts": {"web1": {"vm_monitoring": True, "ansible_host": "2001:db8::1"}, "db1": {"vm_monitoring": False}}},

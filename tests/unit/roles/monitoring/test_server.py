@@ -161,6 +161,7 @@ def test_the_configuration_is_accepted(render: Render) -> None:
     # A VM can't raise or hide alerts about others.
     assert [rule["regex"] for rule in jobs["guests"]["metric_relabel_configs"]] == ["node_.*"]
     assert len(jobs["node"]["static_configs"]) == 3
+    assert [target["labels"]["node"] for target in jobs["ha"]["static_configs"]] == ["node1", "node2"]
     mail = yaml.safe_load((folder / "alertmanager.yml").read_text())["receivers"][0]["email_configs"][0]
     assert (mail["smarthost"], mail["auth_password"]) == ("mail:25", 'it\'s "secret": { %}')
     check(folder)
