@@ -38,7 +38,10 @@ from tests.lab.harness.scenarios import SCENARIOS, Scenario
 from tests.lab.harness.trial import Trial, play
 
 # The defaults never fail over without a BMC, and fence a node that pauses.
-FAULTS = {"ours": ("killed", "follower", "leader", "cut", "power", "pause_deaf", "crowd"), "baseline": ("killed", "cut")}
+FAULTS = {
+    "ours": ("killed", "follower", "leader", "cut", "power", "pause_deaf", "crowd"),
+    "baseline": ("killed", "cut"),
+}
 OWN_LAB = Lab("faults")
 WITHIN_SECONDS = 300.0
 # A server's firmware takes minutes. A node of the lab would boot at once, on the cores that start its VMs elsewhere.

@@ -44,9 +44,25 @@ HEADLINES = (
     Headline("Failover after a node falls silent, one run", "test-outages", "VMs run elsewhere after `cut`"),
     Headline(
         "Failover after a loss of power, 95th percentile",
-        "bench-failover",
+        "bench-power-loss",
         "failover after a loss of power, 95th percentile",
         "6.5 s",
+    ),
+    Headline(
+        "The same with the defaults of Pacemaker and Ceph",
+        "bench-power-loss",
+        "failover after a loss of power, 95th percentile, with the defaults",
+    ),
+    Headline(
+        "Disks of other VMs wait meanwhile, 95th percentile",
+        "bench-power-loss",
+        "stall of the disks of VMs on other nodes, 95th percentile",
+        "5 s",
+    ),
+    Headline(
+        "The same with the defaults",
+        "bench-power-loss",
+        "stall of the disks of VMs on other nodes, 95th percentile, with the defaults",
     ),
     Headline(
         "Failover after a node falls silent, 95th percentile",

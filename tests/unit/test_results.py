@@ -202,11 +202,11 @@ def test_a_suite_that_has_passed_has_its_headline_figure(headline):
 def test_the_readme_repeats_headline_figures():
     def rows(page, heading):
         section = page.read_text().partition(f"## {heading}\n")[2].partition("\n## ")[0]
-        return [line.split("|")[2] for line in section.splitlines() if line.startswith("| ")][1:]
+        return [line.split("|")[2:-1] for line in section.splitlines() if line.startswith("| ")][1:]
 
-    repeated = rows(ROOT / "README.md", "When a server fails")
+    repeated = {cell for row in rows(ROOT / "README.md", "When a server fails") for cell in row}
     assert repeated
-    assert set(repeated) <= set(rows(PAGE, "Headline figures"))
+    assert repeated <= {row[0] for row in rows(PAGE, "Headline figures")}
 
 
 def test_only_the_results_name_a_commit():

@@ -42,7 +42,8 @@ def test_the_figures_are_those_that_the_page_of_results_awaits() -> None:
     for kind, seconds in (("baseline", 30.0), ("ours", 6.0)):
         runs = [{"elsewhere": seconds, "stall": seconds, "wrong": []}]
         add(bench, kind, {"killed": runs, "cut": runs, "pause_deaf": runs})
-    awaited = {(one.metric, one.target, 5.0) for one in HEADLINES if one.suite == "bench-failover"}
+    suites = ("bench-failover", "bench-power-loss")
+    awaited = {(one.metric, one.target, 5.0) for one in HEADLINES if one.suite in suites and one.target}
     assert awaited
     assert awaited <= {(one["metric"], one["target"], one.get("factor")) for one in bench.figures}
     assert [one for one in bench.figures if "defaults" in one["metric"] and one["target"]] == []
