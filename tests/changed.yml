@@ -56,6 +56,7 @@ minutes:
   test-migrations: 40
   test-mirror: 30
   test-mirrored: 180
+  test-evpn: 12
   test-networks: 80
   test-networks:connections: 25
   test-networks:pools: 15
@@ -169,6 +170,7 @@ first:
   - {what: its inventory, run: [test-fourth], paths: [tests/lab/inventories/fourth.yml]}
   - {what: its inventory, run: [test-installer], paths: [tests/lab/inventories/installer.yml]}
   - {what: its inventory, run: [test-manager], paths: [tests/lab/inventories/manager.yml]}
+  - {what: its inventory, run: [test-evpn], paths: [tests/lab/inventories/evpn.yml]}
   - {what: its inventory, run: [test-networks], paths: [tests/lab/inventories/networks.yml]}
   - {what: its inventory, run: [test-night], paths: [tests/lab/inventories/night.yml]}
   - {what: its inventory, run: [test-joining, test-removal], paths: [tests/lab/inventories/nodes.yml]}
@@ -246,6 +248,9 @@ first:
     paths: ["plugins/module_utils/{disk/lvm*,osd/volumes.py,osd/db.py}", "roles/ha/{tasks/watchdog.yml,templates/sbd.j2}"]
 
   # Networks
+  - what: FRR
+    run: [test-evpn, "test-networks:connections"]
+    paths: ["roles/network/{handlers,templates,tasks/frr.yml}", "plugins/*/*/{bgp,evpn}.py"]
   - what: the networks that servers bring
     run: [test-brought]
     paths: ["plugins/module_utils/network/{carry,former,handover,hooks,ifupdown,keepalived,takeover}.py", plugins/plugin_utils/runs/ansible_settings.py]

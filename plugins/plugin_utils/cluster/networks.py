@@ -241,21 +241,8 @@ def _plan_node(node: Machine, peers: dict[str, str]) -> NetworkPlan:
     made = {None, *node.get("network_bridges"), *bonds(node), *vlans(node)}
     used += former_storage_links(node, str(own)) if network else []
     plain = [name for name in dict.fromkeys(used) if name not in made]
-    overlays = [
-        {
-            "name": name,
-            "ports": [],
-            "addresses": [],
-            "mtu": overlay_mtu(node, options),
-            "vxlan": {
-                "id": options["vni"],
-                "local": str(own.ip),
-                "remotes": [peers[peer] for peer in sorted(peers, key=natural) if peer != node.name],
-                **({"evpn": True} if options.get("evpn") else {}),
-            },
-        }
-        for name, options in (node.get("network_overlays") or {}).items()
-    ]
+    remotes = [peers[peer] for peer in sorted(peers, key=natural) if peer != node.name]
+    overlays = [_overlay(node, name, one, remotes) for name, one in (node.get("network_overlays") or {}).items()]
     return {
         "interfaces": [_used_link(node, {"name": name, "type": "interface"}) for name in plain],
         "bonds": [_used_link(node, _bond(name, options)) for name, options in bonds(node).items()],
@@ -264,6 +251,13 @@ def _plan_node(node: Machine, peers: dict[str, str]) -> NetworkPlan:
         "overlays": overlays,
         "absent": [_absent(node, name) for name in dict.fromkeys(node.get("network_absent") or [])],
     }
+
+
+def _overlay(node: Machine, name: str, options: Object, remotes: list[str]) -> Object:
+    """The options of an overlay; `remotes` are the addresses of the other nodes."""
+    vxlan = {"id": options["vni"], "local": str(storage_interface(node).ip), "remotes": remotes}
+    vxlan |= {"evpn": True} if options.get("evpn") else {}
+    return {"name": name, "ports": [], "addresses": [], "mtu": overlay_mtu(node, options), "vxlan": vxlan}
 
 
 def _absent(node: Machine, name: str) -> Object:

@@ -160,9 +160,8 @@ def build(
     """The plan."""
     nodes, mons = node_plans(inventory, devices), monitors(inventory)
     vm_plan = VmPlan(inventory, where.placed, among, where.holders, where.pairs)
-    everyone: dict[str, Mapping[str, Any]] = {
-        name: nodes.get(name) or inventory.absent[name] for name in inventory.everyone()
-    }
+    by_name: dict[str, Mapping[str, Any]] = {**inventory.absent, **nodes}
+    everyone = {name: by_name[name] for name in inventory.everyone()}
     return {
         "fsid": store["fsid"],
         "secret_uuid": str(uuid.uuid5(uuid.UUID(store["fsid"]), "client.libvirt")),
