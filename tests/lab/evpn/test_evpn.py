@@ -59,9 +59,9 @@ ip -n {0} link set eth0 up; ip -n {0} address add {1}/24 dev eth0"""
 
 
 @pytest.fixture
-def machines(site):
+def machines(lab, site):
     """The lab, whose running overlay the first test extends."""
-    found, variables = Machines(site.path), site.tree["nodes"]["vars"]
+    found, variables = Machines(lab.inventory), site.tree["nodes"]["vars"]
     if "network_evpn" not in variables:
         found.await_ssh("web1")
         found.run("node1", START_MACHINE.format("wide", "172.16.0.11"))
