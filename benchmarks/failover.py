@@ -7,7 +7,7 @@ and `pause_deaf` one that returns just in time. `follower` is a loss of power of
 the monitors, `leader` of one that leads both, and `crowd` of one with 30 VMs (_crowd.py). These get a fifth, a seventh
 and a tenth of the runs. ONLY in the environment selects faults, too.
 
-Needs a converged lab (INVENTORY); build/lab-faults/hosts is built anew. Each run is a fault of test-outages with all
+Needs a converged lab (INVENTORY); build/lab-faults/hosts is rebuilt. Each run is a fault of test-outages with all
 its checks. For the baseline, the lab is then recreated with the same VMs and the defaults of Pacemaker, VirtualDomain
 and Ceph (_defaults.py), and left like that. Writes to build/bench: failover.json has the figures, failover.svg is a
 picture of the medians, and failover-ours.json and failover-baseline.json have the single runs.
@@ -123,8 +123,10 @@ def scenario_on(node: str, cluster: Cluster) -> Scenario:
 
 def scenario(cluster: Cluster, name: str) -> Scenario:
     """Return a fault. For `follower` and `leader`, two VMs move to such a node, as many as the busiest usually has."""
-    # The node that has been a member for longest becomes the DC.
-    while name == "leader" and (dc := cluster.dc()) != cluster.leader():
+    # Each loss of the DC elects another one. If that is never the leader, the run doesn't count for the ratio.
+    for _attempt in range(10 if name == "leader" else 0):
+        if (dc := cluster.dc()) == cluster.leader():
+            break
         play(cluster, dataclasses.replace(scenario_on(dc, cluster), within=WITHIN_SECONDS, stall=0))
     if name == "leader":
         found = scenario_on(cluster.leader(), cluster)

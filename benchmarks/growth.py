@@ -127,7 +127,7 @@ def crowd(bench: Bench, count: int, vms: int) -> float:
         history = machines.run("node1", "stonith_admin --history '*' --output-as=xml")
         now, fenced = daemons(), re.findall(r'<fence_event [^>]*target="(.*?)"', history)
         if (restarted := [name for name in before if before[name] != now[name]]) or fenced:
-            sys.exit(f"{what} has restarted Pacemaker's daemons on {restarted}, and fenced {fenced}")
+            sys.exit(f"{what} went wrong. Nodes with restarted daemons: {restarted}. Fenced nodes: {fenced}.")
 
     before, more = daemons(), vms - RUNNING - len(ADDED)
     bench.add(f"{count} nodes, {more} more highly available VMs", [add_protected(count, vms, "all")], "s")

@@ -456,7 +456,7 @@ class Vms(Domains):
                 self.turned.pop(name, None)
                 del awaited[name]
         self.introduce({wanted["name"] for _current, wanted, _changes in kept})
-        self.start_many(hints)
+        self.start_many(hints, awaited)
         self.tell(frozenset(), hints)
         self.turned = {}
         if gone:
@@ -471,16 +471,19 @@ class Vms(Domains):
             stopped = [switched_off(one) for _section, one in self.elements(self.cib) if one.get("id") in ids]
             waves.introduce(stopped, len(self.remote))
 
-    def start_many(self, hints: Wanted) -> None:
-        """Start VMs in waves, if they are many."""
-        off = {name for name, power in self.turned.items() if power != "stopped"} - self.places.running.keys()
-        for wave in waves.paced(
-            waves.start_order([one for one in self.wanted if one["name"] in off]), len(self.remote)
-        ):
-            off.difference_update(wave)
-            self.tell(off, hints)
-            # Somebody may switch them off meanwhile.
-            self.turned = {name: power for name, power in self.turned.items() if name in off}
+    def start_many(self, hints: Wanted, awaited: dict[str, str]) -> None:
+        """Start VMs in waves, if they are many. What others start or stop meanwhile stays as they have left it."""
+        turned = self.turned
+        off = {name for name, power in turned.items() if power != "stopped"} - self.places.running.keys()
+        order = waves.start_order([one for one in self.wanted if one["name"] in off])
+        others = {name: power for name, power in turned.items() if name not in off}
+        for wave in waves.paced(order, len(self.remote)):
+            left = self.left_off(wave)
+            for name in left:
+                awaited.pop(name, None)
+            self.turned = others | {name: turned[name] for name in wave if name not in left}
+            self.tell(frozenset(), hints)
+            self.turned, others = {}, {}
 
     def register(self, put: dict[str, str], remove: list[str]) -> None:
         """Write and remove entries of the registry."""

@@ -38,6 +38,7 @@ def paced(vms: list[T], nodes: int) -> Iterator[list[T]]:
         began = time.monotonic()
         yield left[:size]
         left = left[size:]
+        # Pacemaker is idle until it has noticed the change.
         time.sleep(PAUSE_SECONDS)
         finished = wait(_is_idle, WAVE_SECONDS, pause=PAUSE_SECONDS)
         seconds = max(time.monotonic() - began, PAUSE_SECONDS)

@@ -608,6 +608,25 @@ def test_waves_follow_the_speed_of_pacemaker(seconds_per_vm: float, sizes: list[
     assert found == sizes
 
 
+def test_waves_keep_what_others_start_and_stop_meanwhile(
+    site: Site, vm: Run, written: list[dict[str, str]], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def start_f() -> bool:
+        if written[-1].get("a") == "running" and written[-1]["f"] == "stopped":
+            before, after = cli.configuration(), cli.configuration()
+            for pair in after.iterfind(".//primitive[@id='vm-f']//nvpair[@name='target-role']"):
+                pair.set("value", "Started")
+            cli.patch(before, after)
+        return True
+
+    monkeypatch.setattr(waves, "_is_idle", start_f)
+    monkeypatch.setattr(vms.Vms, "left_off", lambda _self, names: {"c"} & set(names))
+    vm(vms=small(*"abcdef"))
+    powers_of_f = [one.get("f") for one in written]
+    assert set(powers_of_f[powers_of_f.index("running") :]) == {"running"}
+    assert site.running().keys() == set("abdef")
+
+
 def test_vms_that_run_are_handed_over_without_a_wave(site: Site, vm: Run, written: list[dict[str, str]]) -> None:
     xml = "<domain type='test'><name>a</name><memory unit='MiB'>128</memory><os><type>hvm</type></os></domain>"
     site.connections["node2"].defineXML(xml).create()
