@@ -39,6 +39,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.release import (
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import disks, link, pace
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.journal import SWITCHED, Record, Status
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.ports import ports_of, share_ports
+from ansible_collections.cairn.hci.plugins.module_utils.network import evpn
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim, confirm
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.progress import HANGING
@@ -230,6 +231,7 @@ class Transfer:
         confirm(record.name)
         record.save()
         share_ports(record.ports, os.uname().nodename, record.to)
+        evpn.prepare_departure()
 
         def migrate() -> None:
             try:

@@ -15,7 +15,8 @@ from collections.abc import Iterator
 
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, attempt, check_once
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import storage_interface
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, attempt, check_once, or_none
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import EvpnPlan
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
@@ -103,9 +104,12 @@ def _check_nodes(inventory: Inventory) -> Iterator[str]:
 
 
 def _check_addresses(inventory: Inventory) -> Iterator[str]:
-    """Check that neighbors and endpoints have IPv4."""
+    """Check that neighbors and endpoints have IPv4, and that no neighbor is a node."""
     options = inventory.cluster(EVPN)
+    own = {str(one.ip): name for name, node in inventory.nodes.items() if (one := or_none(storage_interface, node))}
     for one in options.get("neighbors") or []:
+        if node := own.get(one["address"]):
+            yield mistake(EVPN, f"{EVPN}.neighbors: {one['address']} is {node}; list only machines outside.")
         if isinstance(ip.address(one["address"]), ipaddress.IPv6Address):
             yield mistake(EVPN, f"{EVPN}.neighbors: {one['address']} has IPv6; use its IPv4 address.")
     for text in options.get("endpoints") or []:

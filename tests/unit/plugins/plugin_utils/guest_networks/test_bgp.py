@@ -48,6 +48,12 @@ def test_wrong_settings(evpn, settings, sentence):
     assert sentence in found
 
 
+def test_a_node_is_no_neighbor(evpn):
+    address = evpn.plan()["addresses"]["node2"]["storage_ip"]
+    evpn.nodes["network_evpn"]["neighbors"] = [SWITCH | {"address": address}]
+    assert evpn.errors() == [f"network_evpn.neighbors: {address} is node2; list only machines outside."]
+
+
 @pytest.mark.parametrize("target", ["100", "65535:0", "70000:70000", "1:4294967296", "1:2\n exit", "65010:100"])
 def test_wrong_route_targets(evpn, target):
     evpn.nodes["network_overlays"]["red"] |= {"evpn": True, "route_target": target}
