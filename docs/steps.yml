@@ -52,7 +52,11 @@ module:
   - vsphere_import
   - vsphere_info
   - work_info
+  - xapi_cloud_vm
+  - xapi_passthrough
+  - xapi_sr
   - xapi_vm
+  - xcp_proposal
 filter:
   - balance_table
   - benchmark_table

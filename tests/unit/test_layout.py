@@ -55,7 +55,7 @@ CONTROLLER = (
     {"plugin_utils/planning"},
     # One task each.
     {"plugin_utils/bootstrap", "plugin_utils/selftest", "plugin_utils/support", "plugin_utils/verbs"},
-    {"plugin_utils/adoption", "plugin_utils/work"},
+    {"plugin_utils/adoption", "plugin_utils/work", "plugin_utils/xcp"},
     {"action", "callback", "filter", "inventory", "lookup", "vars"},
 )
 KNOW_ALL_POOLS = ("assignment", "images", "parts", "places", "storage")

@@ -86,7 +86,8 @@ def connect(host: str, port: int, fingerprint: str, show: str = SHOW_FINGERPRINT
         ) from error
     except (OSError, UnicodeError) as error:
         raise ResourceError(
-            f"{host} can't be reached from this node on port {port} ({error}); check the source and the firewall."
+            f"{host} can't be reached from this node on port {port} ({error}); check the source and the firewall.",
+            code="unreachable",
         ) from error
     found = hashlib.sha256(connection.sock.getpeercert(binary_form=True) or b"").hexdigest()
     if fingerprint and found != fingerprint:

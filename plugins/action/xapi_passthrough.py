@@ -1,0 +1,15 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Take disk controllers away from hosts of XCP-ng."""
+
+from __future__ import annotations
+
+from ansible_collections.cairn.hci.plugins.plugin_utils.xcp import passthrough
+from ansible_collections.cairn.hci.plugins.plugin_utils.xcp.step import Step
+
+
+class ActionModule(Step):
+    """See the module's documentation."""
+
+    resource, spec = passthrough.Passthrough, passthrough.OPTIONS
