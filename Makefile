@@ -35,7 +35,7 @@ ARTIFACT := build/sanity/ansible_collections/cairn/hci
 NEWEST := build/newest
 CONSOLE := build/console
 VCENTER := build/vcenter/vcenter
-SUITES += test-vmware
+SUITES += test-vmware test-xcp
 APART := backup balance boot failover growth manager move networks nfs planning repository restore scheduler storage vmware
 INSTALLER_KEYS ?= $(wildcard ~/.ssh/id_*.pub)
 OURS := $(wildcard benchmarks docs installer lab manager tests/changed.py)
@@ -274,6 +274,7 @@ test-adoption: venv ## test that a running Ceph with the layout of ceph-ansible 
 test-ceph-ansible: venv ## test the checkout of ceph-ansible in CEPH_ANSIBLE, also on emulated nodes
 test-vmware: venv vcenter ## test the import of 20 VMs from a simulated vCenter
 test-bootstrap: venv ## test bootstrap.yml on stock servers: bad input, a lost manager
+test-xcp: venv ## test xcp.yml with a stand-in of XCP-ng, whose VMs are nodes of the lab
 test-resumed: venv ## test that bootstrap.yml finishes what interrupted runs have begun
 test-installer: venv ## test bootstrap.yml on machines that boot the installer by PXE; needs KVM
 test-fourth: venv $(CONSOLE)/.stamp ## test a server that boots from the manager and is confirmed in the console

@@ -867,7 +867,7 @@ class Verb(BaseModel):
     role: str = "operate"  # who may: look, operate or change
     questions: list[Question] = []
     whole: bool = False  # only for users of the whole cluster, for example because it creates VMs that belong to nobody
-    needs: Literal["", "ceph", "pairs"] = ""  # it is only offered in a cluster with Ceph, or with a mirrored pool
+    needs: Literal["", "ceph", "pairs", "vms"] = ""  # only offered with Ceph, with a mirrored pool, or where VMs run
     changes: bool = True  # takes the cluster's lock
     danger: bool = False
     done: str = ""  # its title in the history, with the questions' names in braces

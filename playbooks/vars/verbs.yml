@@ -257,6 +257,7 @@ verbs:
   - name: trash
     title: List the trash and detached disks
     playbook: trash.yml
+    needs: vms
     help: Shows the images in the trash with their IDs, and those that no VM has as a disk or CD. Changes nothing.
     page: vms/trash
     role: look
@@ -266,6 +267,7 @@ verbs:
   - name: move_to_trash
     title: Move a detached disk or unused image to the trash
     playbook: move_to_trash.yml
+    needs: vms
     help: It keeps its data and takes its space until you delete it there. One that a VM or a clone needs is refused.
     page: vms/trash
     role: change
@@ -279,6 +281,7 @@ verbs:
   - name: restore_from_trash
     title: Restore an image from the trash
     playbook: restore_from_trash.yml
+    needs: vms
     help: It returns to its pool under its name. No VM changes.
     page: vms/trash
     role: change
@@ -292,6 +295,7 @@ verbs:
   - name: delete_from_trash
     title: Delete an image in the trash
     playbook: delete_from_trash.yml
+    needs: vms
     help: Its data and its snapshots are gone for good.
     page: vms/trash
     role: change
@@ -362,6 +366,7 @@ verbs:
   - name: balance
     title: Balance the nodes
     playbook: balance.yml
+    needs: vms
     help: Proposes a few live migrations that even out memory, CPUs and load, and carries them out if you say so.
     page: maintenance/balance
     done: "All nodes: balance"
@@ -377,6 +382,7 @@ verbs:
   - name: wake
     title: Wake the sleeping nodes
     playbook: wake.yml
+    needs: vms
     help: Switches on the nodes that are off to save power. They stay on until their hours begin again.
     page: maintenance/sleep
     done: "All nodes: awake"
@@ -632,6 +638,7 @@ verbs:
   - name: report
     title: Report usage and growth
     playbook: report.yml
+    needs: vms
     help: Shows how much each group of VMs uses, and what will be full when. Growth comes from earlier reports.
     page: maintenance/report
     role: look
@@ -656,6 +663,7 @@ verbs:
   - name: selftest
     title: Let the cluster test itself
     playbook: selftest.yml
+    needs: vms
     help: >-
       Starts, migrates, snapshots, backs up and restores tiny guests of its own, probes BMCs and networks, and sends an alert. It removes its guests
       afterwards, and ends with a table and a page to keep. Your VMs are not touched, unless you name a node whose power may be cut.
@@ -680,6 +688,7 @@ verbs:
   - name: trace
     title: Find out what stops a packet
     playbook: trace.yml
+    needs: vms
     help: Says whether it would reach a VM, and which network, router or security group stops it. Nothing is sent.
     page: setup/guest-networks
     role: look

@@ -59,7 +59,7 @@ class ActionModule(Dialog):
             "hosts": [{"host": vm["host"], "controllers": vm["controllers"]} for vm in cluster.vms if vm["controllers"]],
             "reboot": bool(plan.rebooted(pool, cluster)),
             "vms": cluster.vms,
-            "needs_image": any(not (vm := pool.ours(one["name"])) or vm.power == "Halted" for one in cluster.vms),
+            "needs_image": any(not (vm := pool.ours(one["name"])) or not vm.has_disks for one in cluster.vms),
             "repository": {"name": f"cairn-{plan.CLIENT}", "server": cluster.address, "path": f"/{plan.CLIENT}"},
         }
         if self._task.check_mode:

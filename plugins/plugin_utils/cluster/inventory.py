@@ -54,6 +54,7 @@ CLUSTER_WIDE = (
     "network_bgp",
     "network_dns",
     "network_one_by_one",
+    "libvirt_guests",
     "ha_enabled",
     "ha_fencing",
     "ha_storage_fencing",
@@ -598,6 +599,8 @@ def check_once(
 
 def check_vm(vm: Machine, inventory: Inventory) -> Iterator[str]:
     """Check a single VM."""
+    if inventory.cluster("libvirt_guests") is False and vm.get("vm_state") != "absent":
+        yield mistake("libvirt_guests", "libvirt_guests is false, so this cluster runs no VMs; remove the VM.")
     if vm.get("vm_node") and vm.get("vm_node") not in inventory.nodes:
         yield mistake("vm_node", f"vm_node: {inventory.lacks(vm.get('vm_node'))}")
     for name in ("vm_memory", "vm_vcpus"):

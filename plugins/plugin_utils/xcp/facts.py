@@ -72,6 +72,7 @@ class Guest:
     vcpus: int = 1
     controllers: list[str] = field(default_factory=list)
     autostart: bool = False
+    has_disks: bool = True
 
 
 @dataclass
@@ -149,7 +150,8 @@ def _guest(reference: str, vm: Object) -> Guest:
     config, size = vm["other_config"], (int(vm["memory_static_max"]), int(vm["VCPUs_max"]))
     names = reference, vm["uuid"], vm["name_label"], config.get(MARK, "")
     controllers = PCI_ADDRESS.findall(config.get("pci", "").lower())
-    return Guest(*names, vm["power_state"], vm["resident_on"], *size, controllers, config.get(AUTOSTART) == "true")
+    flags = config.get(AUTOSTART) == "true", bool(vm["VBDs"])
+    return Guest(*names, vm["power_state"], vm["resident_on"], *size, controllers, *flags)
 
 
 def _lan(reference: str, name: str, links: dict[str, Object]) -> Lan:

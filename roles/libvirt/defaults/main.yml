@@ -1,4 +1,5 @@
 ---
+libvirt_guests: true
 libvirt_domain_type: auto
 libvirt_reserved_memory: 2GiB
 libvirt_cpu_overcommit: 4.0

@@ -5,6 +5,11 @@ argument_specs:
     description:
       - Configures libvirt so that nodes can only connect to each other with mutual TLS, and gives it the key for the VMs' disks.
     options:
+      libvirt_guests:
+        type: bool
+        default: true
+        version_added: 1.2.0
+        description: Whether the cluster runs VMs. With V(false), it only serves storage, VMs are refused, and the console offers nothing for them.
       libvirt_domain_type:
         type: str
         choices: [auto, kvm, qemu]

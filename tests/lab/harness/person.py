@@ -1,4 +1,4 @@
-"""A person with a new laptop, who runs playbooks/bootstrap.yml in a terminal and answers its questions."""
+"""A person with a new laptop, who runs bootstrap.yml or xcp.yml in a terminal and answers its questions."""
 
 from __future__ import annotations
 
@@ -23,6 +23,8 @@ QUESTIONS = {
     "user": "User that can log in:",
     "password": "Password of admin:",
     "root": r"Password of root \(Enter: the same\):",
+    "hosts": r"Password of root on the hosts[^:]*:",
+    "certificate": "password to this host:",
     "passphrase": "Passphrase of the cluster:",
     "consent": r'(everything as it is|"yes" to go on|"yes" to do this):',
 }
@@ -82,7 +84,7 @@ class Session:
     def succeed(self) -> Session:
         """The same; raise Failure unless it succeeds."""
         if self.finish():
-            raise Failure(f"bootstrap.yml has failed: {self.text[-600:]}")
+            raise Failure(f"The playbook has failed: {self.text[-600:]}")
         return self
 
     @property
@@ -111,9 +113,13 @@ class Laptop:
         return sorted(str(path.relative_to(self.home)) for path in self.home.rglob("*") if path.is_file())
 
     def bootstrap(self, *variables: str, **answers: str) -> Session:
-        """Start the playbook."""
+        """Start bootstrap.yml."""
+        return self.play("bootstrap", *variables, **answers)
+
+    def play(self, playbook: str, *variables: str, **answers: str) -> Session:
+        """Start a playbook that writes an inventory."""
         words = [word for one in (f"inventory={self.inventory}", *variables) for word in ("-e", one)]
-        command = [*self.prefix, "ansible-playbook", "playbooks/bootstrap.yml", *words]
+        command = [*self.prefix, "ansible-playbook", f"playbooks/{playbook}.yml", *words]
         options = {"cwd": ROOT, "env": self.environment, "timeout": self.patience, "encoding": "utf-8"}
         terminal = pexpect.spawn(command[0], command[1:], dimensions=(50, 120), preexec_fn=heed_signals, **options)
         return Session(terminal, ANSWERS | answers)

@@ -170,8 +170,9 @@ def verbs_for(user: User, parts: Manager) -> list[Verb]:
     """Return what to offer a user. Only a Ceph of its own has OSDs to replace."""
     state = parts.cluster.state(watching=False)
     paired = any(CAPABILITIES[pool.kind].paired for pool in state.other_pools if pool.kind in CAPABILITIES)
-    has = {"": True, "ceph": state.store == "Ceph", "pairs": paired}
+    has = {"": True, "ceph": state.store == "Ceph", "pairs": paired, "vms": parts.inventory.declared().runs_vms}
     verbs = [verb for verb in parts.catalogue.verbs() if has[verb.needs]]
+    verbs = [verb for verb in verbs if has["vms"] or not verb.playbook.startswith("vm/")]
     if user.vms is not None:
         verbs = [verb for verb in verbs if verb.about == "vm" and not verb.whole]
     elif state.storage.external or not has["ceph"]:

@@ -58,6 +58,11 @@ class Declared:
         """Whether the nodes have Ceph."""
         return declares_ceph([node.get for node in self.nodes.values()])
 
+    @property
+    def runs_vms(self) -> bool:
+        """Whether the cluster may have VMs, and doesn't only serve storage."""
+        return all(node.get("libvirt_guests") is not False for node in self.nodes.values())
+
     def can(self, pool: str) -> Capabilities:
         """Return what a pool can do."""
         declared = ((node.get("storage_pools") or {}).get(pool) or {} for node in self.nodes.values())

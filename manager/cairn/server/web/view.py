@@ -90,8 +90,15 @@ class View:
         return list(entries(self.parts, self.user))
 
     @property
+    def runs_vms(self) -> bool:
+        """Whether the cluster may have VMs."""
+        return self.parts.inventory.declared().runs_vms
+
+    @property
     def creates(self) -> bool:
         """Whether the user may create VMs."""
+        if not self.runs_vms:
+            return False
         return self.may(Role.CHANGE) if self.whole else self.user.role == Role.CHANGE and bool(self.user.groups)
 
     @property
@@ -163,7 +170,8 @@ class View:
         """The main pages that the user may see."""
         if not self.whole:
             return [place for place in PLACES if place[1] in ("/vms", "/history")]
-        return [*PLACES, ("Grafana", "/grafana")] if self.parts.settings.grafana_port else PLACES
+        places = [place for place in PLACES if self.runs_vms or place[1] not in ("/vms", "/networks")]
+        return [*places, ("Grafana", "/grafana")] if self.parts.settings.grafana_port else places
 
     def render(self, template: str, **context: Any) -> str:
         """Fill in a template."""
