@@ -88,6 +88,7 @@ minutes:
   test-vlans: 10
   test-vmware: 40
   test-wide: 50
+  test-xcp: 30
 
 # A target that another one includes doesn't run twice.
 includes:
@@ -160,6 +161,7 @@ first:
   - {what: its inventory, run: [test-adoption, test-ceph-ansible], paths: [tests/lab/inventories/adoption.yml]}
   - {what: its inventory, run: [test-bootstrap, test-resumed], paths: [tests/lab/inventories/bootstrap.yml]}
   - {what: its inventory, run: [test-brought], paths: [tests/lab/inventories/brought.yml]}
+  - {what: its inventory, run: [test-xcp], paths: [tests/lab/inventories/xcp.yml]}
   - {what: its inventory, run: [test-ceph-ansible], paths: [tests/lab/inventories/ceph_ansible.yml]}
   - {what: its inventory, run: [test-backup, test-disks, test-mirror, test-vmware], paths: [tests/lab/inventories/data.yml]}
   - {what: its inventory, run: [test-mirror], paths: ["tests/lab/inventories/{east,west}.yml"]}
@@ -218,6 +220,9 @@ first:
       - plugins/module_utils/node/bmc_user.py
       - manager/cairn/cli/bootstrap.py
       - tests/lab/harness/{person,room}.py
+  - what: the storage of a pool of XCP-ng
+    run: [test-xcp]
+    paths: [playbooks/xcp.yml, plugins/plugin_utils/xcp, "plugins/*/{xcp_proposal,xapi_cloud_vm,xapi_passthrough,xapi_sr}.py", tests/xcp]
   - what: the adoption of a Ceph
     run: [test-adoption]
     paths:

@@ -65,8 +65,9 @@ class Session:
         return not found
 
     def type(self, answer: str) -> None:
-        """Answer a question. Ansible discards what is typed before it reads single keys."""
-        while self.terminal.isalive() and termios.tcgetattr(self.terminal.child_fd)[3] & termios.ICANON:
+        """Answer a question. Ansible discards what is typed before it reads single keys, or a password."""
+        usual = termios.ICANON | termios.ECHO
+        while self.terminal.isalive() and termios.tcgetattr(self.terminal.child_fd)[3] & usual == usual:
             self.watch(0.05)
         self.watch(0.05)
         self.terminal.send(f"{answer}\r")
