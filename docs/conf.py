@@ -41,7 +41,9 @@ def side_bar() -> str:
         trees.append(toctree(caption, [f"docs/{page}" for page in pages]))
     reference = ("variables", "modules/README", "filters/README", "*_plugins/*", "limits", "results")
     trees.append(toctree("Reference", [f"docs/{page}" for page in reference]))
-    trees.append(toctree("The project", ["CHANGELOG", "CONTRIBUTING", "docs/tests", "docs/xapi", "lab/README", "manager/README"]))
+    trees.append(
+        toctree("The project", ["CHANGELOG", "CONTRIBUTING", "docs/tests", "docs/xapi", "lab/README", "manager/README"])
+    )
     return "".join(trees)
 
 

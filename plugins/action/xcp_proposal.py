@@ -18,11 +18,11 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Pro
 from ansible_collections.cairn.hci.plugins.plugin_utils.xcp import client, dom0, facts, image, inventory, plan, trust
 from ansible_collections.cairn.hci.plugins.plugin_utils.xcp.step import checked
 
-TEXTS = {"type": "list", "elements": "str", "default": []}
+LISTS = ("servers", "fingerprint", "addresses", "controllers")
 OPTIONS = {
-    **dict.fromkeys(("servers", "fingerprint", "addresses", "controllers"), TEXTS),
-    **dict.fromkeys(("confirm", "reboot"), {"type": "bool", "default": False}),
-    **dict.fromkeys(("password", "passphrase"), {"type": "str", "no_log": True}),
+    **{name: {"type": "list", "elements": "str", "default": []} for name in LISTS},
+    **{name: {"type": "bool", "default": False} for name in ("confirm", "reboot")},
+    **{name: {"type": "str", "no_log": True} for name in ("password", "passphrase")},
     "port": {"type": "int", "default": 443},
     "inventory": {"type": "path", "required": True},
     "image": {"type": "path"},
@@ -56,7 +56,9 @@ class ActionModule(Dialog):
         work = {
             "changed": cluster != old,
             "xapi": login,
-            "hosts": [{"host": vm["host"], "controllers": vm["controllers"]} for vm in cluster.vms if vm["controllers"]],
+            "hosts": [
+                {"host": vm["host"], "controllers": vm["controllers"]} for vm in cluster.vms if vm["controllers"]
+            ],
             "reboot": bool(plan.rebooted(pool, cluster)),
             "vms": cluster.vms,
             "needs_image": any(not (vm := pool.ours(one["name"])) or not vm.has_disks for one in cluster.vms),
@@ -71,7 +73,9 @@ class ActionModule(Dialog):
             passphrase = inventory_folder.unlock(self.folder, None)
         elif cluster != old:
             laptop.write_safely(file, text)
-        handed = inventory_folder.handed_on(self.folder, passphrase, inventory_folder.read_groups(self.folder, passphrase))
+        handed = inventory_folder.handed_on(
+            self.folder, passphrase, inventory_folder.read_groups(self.folder, passphrase)
+        )
         return work | handed | {"ssh_keys": list(dict.fromkeys([handed["own_key"], *handed["declared_keys"]]))}
 
     def check_input(self) -> None:

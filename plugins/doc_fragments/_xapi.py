@@ -66,7 +66,7 @@ options:
         type: str
         required: true
       fingerprint:
-        description: The SHA-256 fingerprint of the coordinator's certificate. Without it, the controller must trust that.
+        description: The SHA-256 fingerprint of the coordinator's certificate. Without it, that must be trusted.
         type: str
         default: ""
 requirements:

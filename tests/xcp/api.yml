@@ -46,7 +46,11 @@ calls:
 
 # Further parameters, which have a default.
 defaulted:
+  host.disable: [auto_enable]
   host.evacuate: [network, evacuate_batch_size]
+
+# Newer than the description; ocaml/idl/datamodel.ml has them.
+newer: [PCI.get_dom0_access_status, PCI.disable_dom0_access, pci_dom0_access]
 
 # The calls that are made as Async.NAME.
 long: [host.evacuate, VM.start_on, VM.pool_migrate, VDI.destroy, SR.create, PBD.plug]

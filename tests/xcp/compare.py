@@ -20,6 +20,8 @@ def compare_calls(classes: dict) -> Iterator[str]:
     for name, (*types, result) in API["calls"].items():
         kind, verb = name.split(".")
         found = next((one for one in classes[kind]["messages"] if one["name"] == verb), None)
+        if found is None and name in API["newer"]:
+            continue
         if found is None or is_removed(found):
             yield f"{name} doesn't exist"
             continue
@@ -44,8 +46,12 @@ def compare_fields(classes: dict) -> Iterator[str]:
 
 
 def compare_enums(classes: dict) -> Iterator[str]:
-    theirs = {one["name"]: {value["name"] for value in one["values"]} for kind in classes.values() for one in kind["enums"]}
+    theirs = {
+        one["name"]: {value["name"] for value in one["values"]} for kind in classes.values() for one in kind["enums"]
+    }
     for name, values in API["enums"].items():
+        if name not in theirs and name in API["newer"]:
+            continue
         yield from (f"{name} has no value {value}" for value in values if value not in theirs.get(name, ()))
 
 
@@ -53,6 +59,7 @@ def main() -> None:
     classes = {one["name"]: one for one in json.loads(Path(sys.argv[1]).read_text())}
     differences = [*compare_calls(classes), *compare_fields(classes), *compare_enums(classes)]
     fields = sum(len(one) for part in ("read", "created") for one in API[part].values())
+    print(f"Compare these with the source: {', '.join(API['newer'])}")
     print(*differences, f"{len(API['calls'])} calls and {fields} fields: {len(differences)} differences", sep="\n")
     sys.exit(bool(differences))
 

@@ -67,7 +67,10 @@ class Pool:
     def new(self, kind, /, **fields):
         """Add an object, and return its reference."""
         types = API["created"].get(kind, {}) | API["read"].get(kind, {})
-        blank = {name: API["enums"][one[5:]][0] if one[:5] == "enum " else EMPTY[one.split()[-1]] for name, one in types.items()}
+        blank = {
+            name: API["enums"][one[5:]][0] if one[:5] == "enum " else EMPTY[one.split()[-1]]
+            for name, one in types.items()
+        }
         own = {"uuid": str(uuid.uuid4())} if "uuid" in types else {}
         reference = f"OpaqueRef:{kind}-{uuid.uuid4()}"
         self.objects[kind][reference] = {name: copy.copy(one) for name, one in (blank | own | fields).items()}

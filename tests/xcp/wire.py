@@ -43,7 +43,9 @@ def fits(value, kind: str, *, sent: bool = False) -> bool:
         return value in API["enums"][last]
     # Numbers have 64 bits, which XML-RPC lacks, so they are texts.
     forms = {"ref": rf"{NULL}|OpaqueRef:{name}-[\w-]+", "int": r"-?\d+", "void": "", "string": "(?s).*"}
-    return isinstance(value, bool) if kind == "bool" else isinstance(value, str) and bool(re.fullmatch(forms[last], value))
+    return (
+        isinstance(value, bool) if kind == "bool" else isinstance(value, str) and bool(re.fullmatch(forms[last], value))
+    )
 
 
 class Handler(BaseHTTPRequestHandler):

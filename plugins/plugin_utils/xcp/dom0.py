@@ -86,9 +86,8 @@ def parse(text: str) -> list[Disk]:
     return disks
 
 
-def ask(address: str, password: str, command: str) -> str:
+def _ask(address: str, password: str, command: str) -> str:
     """Return the output of a command on a host. Root logs in with the password, or else with a key."""
-    laptop.allow_passwords()
     try:
         try:
             done = Login(address, password=password).shell(command)
@@ -106,10 +105,12 @@ def ask(address: str, password: str, command: str) -> str:
 
 def survey(addresses: Iterable[str], password: str) -> dict[str, list[Disk]]:
     """The disks of hosts, by address."""
-    return laptop.at_once(lambda address: parse(ask(address, password, SURVEY)), addresses)
+    laptop.allow_passwords()
+    return laptop.at_once(lambda address: parse(_ask(address, password, SURVEY)), addresses)
 
 
 def answering(address: str, password: str, candidates: Iterable[str]) -> set[str]:
     """The addresses that answer a host."""
-    lines = ask(address, password, PROBE.format(shlex.join(candidates))).splitlines()
+    laptop.allow_passwords()
+    lines = _ask(address, password, PROBE.format(shlex.join(candidates))).splitlines()
     return {words[0] for words in map(str.split, lines) if "lladdr" in words}

@@ -177,7 +177,9 @@ def read(client: Client) -> Pool:
     kinds = ("host", "host_metrics", "PIF", "PCI", "SR", "PBD", "VM")
     hosts, metrics, links, devices, stores, plugs, vms = (client.records(kind) for kind in kinds)
     real = {
-        key: vm for key, vm in vms.items() if not (vm["is_control_domain"] or vm["is_a_template"] or vm["is_a_snapshot"])
+        key: vm
+        for key, vm in vms.items()
+        if not (vm["is_control_domain"] or vm["is_a_template"] or vm["is_a_snapshot"])
     }
     guests = {key: _guest(key, vm) for key, vm in real.items()}
     autostart = record["other_config"].get(AUTOSTART) == "true"
@@ -192,7 +194,9 @@ def read(client: Client) -> Pool:
         if not host.live:
             continue
         host.free = int(client.call("host.compute_free_memory", key))
-        host.stuck = [guests[vm].name for vm in client.call("host.get_vms_which_prevent_evacuation", key) if vm in guests]
+        host.stuck = [
+            guests[vm].name for vm in client.call("host.get_vms_which_prevent_evacuation", key) if vm in guests
+        ]
         # A halted VM without a home could start on any host.
         near = [guests[vm] for vm, at in real.items() if _place(at, hosts) in (key, None)]
         for device, card in sorted(devices.items(), key=lambda item: item[1]["pci_id"]):

@@ -98,7 +98,9 @@ def extended(text: str, old: Cluster, new: Cluster) -> str:
     if nodes := {name: one for name, one in new.nodes.items() if name not in old.nodes}:
         block = _find(text, "nodes", "hosts")
         if not isinstance(block, yaml.MappingNode) or block.flow_style:
-            raise ResourceError(f"Add these lines to the hosts of the group nodes, and run this again:\n{entries(nodes)}")
+            raise ResourceError(
+                f"Add these lines to the hosts of the group nodes, and run this again:\n{entries(nodes)}"
+            )
         text = _after(text, block, entries(nodes, block.start_mark.column))
     if clients := [one for one in new.clients if one not in old.clients]:
         listed = _find(text, "nodes", "vars", "services_clients", CLIENT, "hosts")

@@ -145,7 +145,7 @@ class Passthrough(client.PoolResource):
         self.await_return(host, wanted["controllers"])
         for guest in guests:
             try:
-                self.client.job("VM.pool_migrate", guest.reference, host.reference, {"live": "true"}, seconds=seconds)
+                self.client.job("VM.pool_migrate", guest.reference, host.reference, {}, seconds=seconds)
             except client.Refused as error:
                 self.warnings.append(f"{guest.name} has not returned to {host.name}: {error}")
 

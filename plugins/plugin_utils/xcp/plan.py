@@ -152,7 +152,7 @@ def _store(host: Host) -> str:
 
 
 def _node(host: Host, address: str, controllers: list[str], disks: list[Disk]) -> Object:
-    """The variables of a storage VM. OSDs get less memory if the VM would take half of the host, or more than is free."""
+    """The variables of a storage VM. OSDs get less memory if it would take half of the host, or all that is free."""
     room = min(host.memory / 2, host.free / (1 + vms.OVERHEAD))
     sizes = {gib: NODE_MEMORY + math.ceil(len(disks) * gib * (1 + OSD_EXCESS)) * GIB for gib in OSD_TARGETS}
     target = next((gib for gib, size in sizes.items() if size <= room), OSD_TARGETS[-1])
@@ -229,7 +229,9 @@ def check(pool: Pool, cluster: Cluster, problems: Problems) -> None:
     for vm in cluster.vms:
         host = pool.host(vm["host"])
         if kept := host.keeps(vm["controllers"]):
-            problems.extend(host.name, [*passthrough.check_controllers(host, kept), *passthrough.check_reboot(pool, host)])
+            problems.extend(
+                host.name, [*passthrough.check_controllers(host, kept), *passthrough.check_reboot(pool, host)]
+            )
     vms.check(pool, cluster.vms, problems)
 
 

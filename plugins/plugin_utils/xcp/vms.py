@@ -54,8 +54,12 @@ NO_OBJECT = "OpaqueRef:NULL"
 # As in the pool's templates for Linux, with BIOS.
 PLATFORM = {
     **dict.fromkeys(("apic", "hpet", "nx", "pae"), "true"),
-    **{"acpi": "1", "device-model": "qemu-upstream-compat", "device_id": "0001", "viridian": "false"},
-    **{"vga": "std", "videoram": "8"},
+    "acpi": "1",
+    "device-model": "qemu-upstream-compat",
+    "device_id": "0001",
+    "viridian": "false",
+    "vga": "std",
+    "videoram": "8",
 }
 NO_QOS: Object = {"other_config": {}, "qos_algorithm_type": "", "qos_algorithm_params": {}}
 
@@ -236,7 +240,7 @@ class CloudVms(client.PoolResource):
             with source as (content, length):
                 self.client.upload(host.reference, host.address, disk, content, length)
             self.client.call("VDI.remove_from_other_config", disk, INCOMPLETE)
-        # XAPI starts no HVM guest with a read-only disk.
+        # An HVM guest can't have a read-only disk.
         plug = {"VM": guest.reference, "VDI": disk, "userdevice": place, "mode": "RW", "type": "Disk", "empty": False}
         self.client.call("VBD.create", plug | {"bootable": place == SYSTEM} | NO_QOS)
 

@@ -1,4 +1,4 @@
-"""playbooks/xcp.yml from three addresses to a storage repository, with a real Ceph and NFS behind a stand-in of XAPI."""
+"""xcp.yml from three addresses to a storage repository, with a real Ceph and NFS behind a stand-in of XAPI."""
 
 from __future__ import annotations
 

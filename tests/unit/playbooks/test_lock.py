@@ -14,7 +14,16 @@ from .conftest import PLAYBOOKS, Play
 NODES = {"nodes": {"hosts": {"node1": None, "node2": None}}}
 # power.yml is one step of one node, which can wait for no other run. Backups have locks of their own.
 # bootstrap.yml and xcp.yml run site.yml.
-OTHERS = {"awx.yml", "bootstrap.yml", "xcp.yml", "vm/backup.yml", "vm/power.yml", "status.yml", "support.yml", "verify.yml"}
+OTHERS = {
+    "awx.yml",
+    "bootstrap.yml",
+    "xcp.yml",
+    "vm/backup.yml",
+    "vm/power.yml",
+    "status.yml",
+    "support.yml",
+    "verify.yml",
+}
 
 
 def first_steps(path: Path) -> str:

@@ -78,7 +78,9 @@ def test_what_is_no_part_of_the_inventory_may_stay_beside_it(tmp_path: Path) -> 
     assert sentences(tmp_path, files) == []
 
 
-@pytest.mark.parametrize("name", [name for name in PLAYBOOKS if name not in ("bootstrap.yml", "support.yml", "xcp.yml")])
+@pytest.mark.parametrize(
+    "name", [name for name in PLAYBOOKS if name not in ("bootstrap.yml", "support.yml", "xcp.yml")]
+)
 def test_it_is_the_first_step_of_each_playbook(name: str) -> None:
     path = ROOT / "playbooks" / name
     while steps := [step for key, step in yaml.safe_load(path.read_text())[0].items() if "import_playbook" in key]:

@@ -40,7 +40,14 @@ def create(pool, file, *, check=False, **changes):
     """The storage VM of the second host, which is not the coordinator."""
     (plug,) = (one for one in pool.all("PBD", host=host(pool, 2)) if not pool.shared(one))
     place = {"host": pool.objects["host"][host(pool, 2)]["uuid"], "sr": pool.objects["SR"][plug["SR"]]["uuid"]}
-    vm = {"name": "store", "address": "127.0.0.15", "disk": "32GiB", "memory": "8GiB", "vcpus": 4, "controllers": [SPARE]}
+    vm = {
+        "name": "store",
+        "address": "127.0.0.15",
+        "disk": "32GiB",
+        "memory": "8GiB",
+        "vcpus": 4,
+        "controllers": [SPARE],
+    }
     return run(pool, "xapi_cloud_vm", vms=[vm | place | changes], image=str(file), ssh_keys=[KEY], check=check)
 
 
@@ -140,7 +147,11 @@ def test_a_vm_that_was_renamed_detached_and_stopped_gets_its_own_disk_back(pool,
     vm |= {"name_label": "Storage 2", "power_state": "Halted", "other_config": {"cairn-name": "store"}}
     pool.any_destroy("VBD", pool.reference("VBD", userdevice="0"))
     create(pool, image)
-    assert (vm["power_state"], vm["other_config"]["auto_poweron"], set(pool.objects["VDI"])) == ("Running", "true", disks)
+    assert (vm["power_state"], vm["other_config"]["auto_poweron"], set(pool.objects["VDI"])) == (
+        "Running",
+        "true",
+        disks,
+    )
 
 
 @pytest.mark.parametrize(

@@ -111,11 +111,11 @@ def test_preflight_accepts_the_inventory_in_vms_of_that_size_and_refuses_guests(
 
 
 @pytest.mark.parametrize(
-    ("memory", "free", "disks", "target", "size"),
-    [(256, 200, 8, "4GiB", "45GiB"), (64, 60, 6, "3GiB", "28GiB"), (128, 12, 2, "2GiB", "11GiB")],
+    ("gib", "disks", "target", "size"),
+    [((256, 200), 8, "4GiB", "45GiB"), ((64, 60), 6, "3GiB", "28GiB"), ((128, 12), 2, "2GiB", "11GiB")],
 )
-def test_the_memory_follows_the_disks_and_the_host(desk, memory, free, disks, target, size):
-    desk.first.memory, desk.first.free = memory * GIB, free * GIB
+def test_the_memory_follows_the_disks_and_the_host(desk, gib, disks, target, size):
+    desk.first.memory, desk.first.free = (one * GIB for one in gib)
     desk.second.free = 300 * GIB
     equip(desk.first, usual_drives(1) | {SPARE: [Drive(f"sd{one}", f"wwn-{one}") for one in "bcdefghi"[:disks]]})
     node = desk.cluster().nodes["cairn-xcp1"]
@@ -240,7 +240,11 @@ def test_a_mirrored_system_and_nvme_multipath_are_traced_to_their_controllers():
     row = 'KNAME="{}" PKNAME="{}" TYPE="{}" SIZE="9" FSTYPE="" MOUNTPOINT="{}"'
     subsystem = "/devices/virtual/nvme-subsystem/nvme-subsys1"
     lines = [
-        *(row.format(*one) for disk in ("sda", "nvme1n1") for one in [(disk, "", "disk", ""), ("md127", disk, "raid1", "")]),
+        *(
+            row.format(*one)
+            for disk in ("sda", "nvme1n1")
+            for one in [(disk, "", "disk", ""), ("md127", disk, "raid1", "")]
+        ),
         row.format("md127p1", "md127", "md", "/"),
         row.format("sr0", "", "rom", ""),
         f"/sys/block/sda ../devices/pci0000:00/{SYSTEM}/ata1/host0/target0:0:0/0:0:0:0/block/sda",

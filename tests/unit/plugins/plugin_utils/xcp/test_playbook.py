@@ -50,12 +50,11 @@ def propose(pool, tmp_path, monkeypatch):
         (["yes"], {"confirm": True, "addresses": FREE}, r"also pass -e reboot=true\."),
     ],
 )
-def test_without_consent_nothing_is_written(pool, propose, tmp_path, answers, options, words):
+def test_without_consent_nothing_is_written(pool, propose, answers, options, words):
     with pytest.raises(ResourceError, match=words):
         propose(*answers, **options)
-    assert (pool.changes, pool.sessions, list(tmp_path.glob("home/*")), (tmp_path / "mine").exists()) == (
-        *([], set(), [], False),
-    )
+    assert (pool.changes, pool.sessions) == ([], set())
+    assert [*pool.folder.parent.glob("home/*"), *pool.folder.parent.glob("mine")] == []
 
 
 def test_check_mode_avoids_addresses_that_answer(pool, propose, tmp_path):
@@ -84,7 +83,9 @@ def test_from_three_addresses_to_a_repository_and_a_fourth_host(pool, image, tmp
     assert (play(ADDRESSES, "--check", **first), pool.changes) == (4, [])
     assert play(ADDRESSES, **first) == 4
     assert len(pool.all("PBD", SR=pool.reference("SR", name_label="cairn-xcp"), currently_attached=True)) == 3
-    assert (tmp_path / "home/.ssh/id_ed25519.pub").read_text().strip() in (tmp_path / "pool" / FREE[3] / "keys").read_text()
+    assert (tmp_path / "home/.ssh/id_ed25519.pub").read_text().strip() in (
+        tmp_path / "pool" / FREE[3] / "keys"
+    ).read_text()
     pool.changes.clear()
     # The certificates of all hosts are pinned now.
     assert (play(ADDRESSES[::-1]), pool.changes) == (0, [])
