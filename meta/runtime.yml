@@ -127,4 +127,8 @@ action_groups:
     - vsphere_import
     - vsphere_info
     - work_info
+    - xapi_cloud_vm
+    - xapi_passthrough
+    - xapi_sr
     - xapi_vm
+    - xcp_proposal

@@ -69,6 +69,7 @@ def predicts_changes_and_then_rests(pool, step):
     assert (step()["changed"], pool.changes, pool.sessions, pool.objects["task"]) == (False, [], set(), {})
 
 
+@pytest.mark.slow
 def test_hosts_give_up_their_controllers_one_at_a_time_and_get_their_vms_back(pool):
     guests = {pool.add_guest(host(pool, one), f"guest{one}"): host(pool, one) for one in (1, 2)}
     predicts_changes_and_then_rests(pool, lambda **options: take(pool, 2, 1, **options))
@@ -105,6 +106,7 @@ def without_third(pool):
         (lambda pool: None, {"reboot": False}, "xcp1: it must be rebooted .* reboot=true"),
     ],
 )
+@pytest.mark.slow
 def test_a_refusal_changes_no_host(pool, change, options, words):
     change(pool)
     with pytest.raises(ResourceError, match=words):
@@ -112,6 +114,7 @@ def test_a_refusal_changes_no_host(pool, change, options, words):
     assert pool.changes == []
 
 
+@pytest.mark.slow
 def test_a_host_whose_vms_fail_to_leave_stays_in_service(pool):
     pool.failures["host.evacuate"] = ["VM_MIGRATE_FAILED", "OpaqueRef:VM-1"]
     with pytest.raises(ResourceError, match=r"refuses host.evacuate \(VM_MIGRATE_FAILED\)"):
@@ -119,6 +122,7 @@ def test_a_host_whose_vms_fail_to_leave_stays_in_service(pool):
     assert pool.changes == ["PCI.disable_dom0_access", "host.disable", "host.evacuate", "host.enable"]
 
 
+@pytest.mark.slow
 def test_no_further_host_is_rebooted_while_one_stays_away(pool, monkeypatch):
     monkeypatch.setattr(pool, "advance", lambda: None)
     with pytest.raises(ResourceError, match="xcp2 is not back after 0 s"):
@@ -140,6 +144,7 @@ def test_a_vm_boots_debians_archive_with_its_address_and_controller(pool, image,
     assert link["nameservers"]["addresses"] == ["192.0.2.53", "192.0.2.54"]
 
 
+@pytest.mark.slow
 def test_a_vm_that_was_renamed_detached_and_stopped_gets_its_own_disk_back(pool, image):
     given_up(pool)
     create(pool, image)
@@ -164,12 +169,14 @@ def test_a_vm_that_was_renamed_detached_and_stopped_gets_its_own_disk_back(pool,
         ({"vcpus": "many"}, "vcpus"),
     ],
 )
+@pytest.mark.slow
 def test_a_vm_is_refused_before_it_is_made(pool, image, changes, words):
     with pytest.raises(ResourceError, match=words):
         create(pool, image, **changes)
     assert pool.changes == []
 
 
+@pytest.mark.slow
 def test_a_disk_whose_upload_has_failed_after_the_status_200_is_made_anew(pool, image):
     pool.failures["import_raw_vdi"] = ["VDI_IO_ERROR"]
     with pytest.raises(ResourceError, match=r"refuses the upload \(VDI_IO_ERROR\)"):
@@ -201,6 +208,7 @@ def test_the_repository_reaches_all_hosts_also_later_ones(pool):
     assert pool.changes == ["PBD.create", "PBD.plug", "PBD.plug"]
 
 
+@pytest.mark.slow
 def test_a_host_that_cannot_mount_and_a_namesake_are_named(pool, monkeypatch):
     other = pool.new("SR", name_label="cairn-xcp")
     with pytest.raises(ResourceError, match=r"cairn-xcp that is not on 127.0.0.18:/xcp"):
@@ -247,6 +255,7 @@ def test_a_login_fails_with_a_sentence_and_only_a_known_host_gets_the_password(p
     assert (len(pool.asked), PASSWORD in str(caught.value)) == (sent, False)
 
 
+@pytest.mark.slow
 def test_a_member_refers_to_the_coordinator_whose_certificate_must_be_known_too(pool):
     pins = [server.fingerprint for server in pool.servers.values()]
     with pytest.raises(ResourceError, match=r"certificate of 127.0.0.11 .* not a known one"):
@@ -256,6 +265,7 @@ def test_a_member_refers_to_the_coordinator_whose_certificate_must_be_known_too(
     assert login == {"host": "127.0.0.11", "port": pool.port, "user": "root", "fingerprint": pins[0]}
 
 
+@pytest.mark.slow
 def test_the_stand_in_refuses_what_is_not_in_the_description(pool):
     session = client.Client(pool.login() | {"user": "root"})
     wrong = {

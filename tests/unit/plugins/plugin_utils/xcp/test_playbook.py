@@ -17,6 +17,8 @@ from tests.xcp.stand_in import PASSWORD
 
 from .conftest import ADDRESSES
 
+pytestmark = pytest.mark.slow
+
 FREE = [f"127.0.0.{one}" for one in range(21, 26)]
 
 
@@ -65,7 +67,6 @@ def test_check_mode_avoids_addresses_that_answer(pool, propose, tmp_path):
     assert (PASSWORD in str(work), (tmp_path / "mine").exists()) == (False, False)
 
 
-@pytest.mark.slow
 def test_from_three_addresses_to_a_repository_and_a_fourth_host(pool, image, tmp_path):
     (tmp_path / "secret.json").write_text(json.dumps({"password": PASSWORD}))
 
