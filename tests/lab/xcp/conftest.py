@@ -46,7 +46,8 @@ class Pool(stand_in.Pool):
 
     def boot(self, name, address, keys):
         assert self.machines.variables[name]["ansible_host"] == address
-        self.lab("start", name)
+        if name in self.machines.nodes:
+            self.lab("start", name)
         self.machines.run(name, "cat >> /root/.ssh/authorized_keys", "".join(f"\n{key}\n" for key in keys))
 
     def mount(self, address, config):
