@@ -30,6 +30,17 @@ OPTIONS = {
 PINS = "group_vars/nodes/xcp.yml"
 
 
+def steps(pool: facts.Pool, cluster: plan.Cluster) -> Object:
+    """The options of the modules that make the cluster."""
+    return {
+        "hosts": [{"host": vm["host"], "controllers": vm["controllers"]} for vm in cluster.vms if vm["controllers"]],
+        "reboot": bool(plan.rebooted(pool, cluster)),
+        "vms": cluster.vms,
+        "needs_image": any(not (vm := pool.ours(one["name"])) or not vm.has_disks for one in cluster.vms),
+        "repository": {"name": f"cairn-{plan.CLIENT}", "server": cluster.address, "path": f"/{plan.CLIENT}"},
+    }
+
+
 class ActionModule(Dialog):
     """Return what people have agreed to, as the options of the modules that do it."""
 
@@ -53,17 +64,7 @@ class ActionModule(Dialog):
         before = file.read_text(encoding="utf-8") if old.nodes else ""
         text = inventory.extended(before, old, cluster) if old.nodes else inventory.compose(cluster)
         self.show(pool, old, cluster, text)
-        work = {
-            "changed": cluster != old,
-            "xapi": login,
-            "hosts": [
-                {"host": vm["host"], "controllers": vm["controllers"]} for vm in cluster.vms if vm["controllers"]
-            ],
-            "reboot": bool(plan.rebooted(pool, cluster)),
-            "vms": cluster.vms,
-            "needs_image": any(not (vm := pool.ours(one["name"])) or not vm.has_disks for one in cluster.vms),
-            "repository": {"name": f"cairn-{plan.CLIENT}", "server": cluster.address, "path": f"/{plan.CLIENT}"},
-        }
+        work = {"changed": cluster != old, "xapi": login} | steps(pool, cluster)
         if self._task.check_mode:
             return work | {"ssh_keys": []}
         self.ask(pool, old, cluster)
@@ -73,9 +74,8 @@ class ActionModule(Dialog):
             passphrase = inventory_folder.unlock(self.folder, None)
         elif cluster != old:
             laptop.write_safely(file, text)
-        handed = inventory_folder.handed_on(
-            self.folder, passphrase, inventory_folder.read_groups(self.folder, passphrase)
-        )
+        groups = inventory_folder.read_groups(self.folder, passphrase)
+        handed = inventory_folder.handed_on(self.folder, passphrase, groups)
         return work | handed | {"ssh_keys": list(dict.fromkeys([handed["own_key"], *handed["declared_keys"]]))}
 
     def check_input(self) -> None:

@@ -168,7 +168,8 @@ def _node(host: Host, address: str, controllers: list[str], disks: list[Disk]) -
 def node_name(host: Host, taken: set[str]) -> str:
     """The name of a host's storage VM. Hosts may have any name, and all the same."""
     word = re.sub(r"[^a-z0-9]+", "-", host.name.lower().partition(".")[0])[:40].strip("-")
-    return name if word and (name := f"cairn-{word}") not in taken else f"cairn-{host.address.replace('.', '-')}"
+    name = f"cairn-{word}"
+    return name if word and name not in taken else f"cairn-{host.address.replace('.', '-')}"
 
 
 def usable(sizes: list[int]) -> int:
