@@ -63,6 +63,8 @@ BRIDGE = {
 OVERLAY = {
     "vni": Option("VNI", "A number from 1 to 16777215 that no other overlay has."),
     "mtu": Option("MTU", "Empty means 50 bytes less than the storage network.", first=False),
+    "evpn": Option("EVPN", "It also reaches the switches and clusters in network_evpn.", first=False),
+    "route_target": Option("Route target", "For EVPN, such as 65000:100. Empty means ASN:VNI.", first=False),
 }
 ISOLATED = {
     "cidr": Option("Address range", "Such as 10.1.0.0/24; add an IPv6 range if you like. VMs use DHCP.", several=True),
