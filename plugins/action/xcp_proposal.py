@@ -50,30 +50,29 @@ class ActionModule(Dialog):
         self.folder = Path(options["inventory"])
         self.wishes = plan.Wishes(list(dict.fromkeys(options["servers"])), options["addresses"], options["controllers"])
         self.check_input()
-        old, pinned, passphrase = plan.Cluster(), [digits_of(one) for one in options["fingerprint"]], ""
+        old, pinned, passphrase, before = plan.Cluster(), [digits_of(one) for one in options["fingerprint"]], "", ""
         if inventory_folder.is_ours(self.folder):
             passphrase = inventory_folder.unlock(self.folder, options["passphrase"])
-            old = inventory.declared(inventory_folder.read_groups(self.folder, passphrase))
+            old, before = inventory.declared(inventory_folder.read_groups(self.folder, passphrase)), self.written()
             pinned += next(iter(old.nodes.values())).get("xcp_fingerprints", [])
         session, login = trust.log_in(self.wishes.servers[0], options["port"], options["password"], pinned)
         with closing(session):
             pool = facts.read(session)
             cluster = self.propose(pool, old)
             chains = [session.call("host.get_server_certificate", host.reference) for host in pool.hosts.values()]
-        file = self.folder / inventory_folder.HOSTS
-        before = file.read_text(encoding="utf-8") if old.nodes else ""
         text = inventory.extended(before, old, cluster) if old.nodes else inventory.compose(cluster)
         self.show(pool, old, cluster, text)
         work = {"changed": cluster != old, "xapi": login} | steps(pool, cluster)
         if self._task.check_mode:
             return work | {"ssh_keys": []}
         self.ask(pool, old, cluster)
+        self.look_again(login, old, before)
         self.pin([client.fingerprint_of(chain) for chain in chains])
         if not old.nodes:
             inventory_folder.create_folder(self.folder, text, {})
             passphrase = inventory_folder.unlock(self.folder, None)
         elif cluster != old:
-            laptop.write_safely(file, text)
+            laptop.write_safely(self.folder / inventory_folder.HOSTS, text)
         groups = inventory_folder.read_groups(self.folder, passphrase)
         handed = inventory_folder.handed_on(self.folder, passphrase, groups)
         return work | handed | {"ssh_keys": list(dict.fromkeys([handed["own_key"], *handed["declared_keys"]]))}
@@ -134,6 +133,20 @@ class ActionModule(Dialog):
         question = 'Type "yes" to do this. Anything else leaves everything as it is:'
         if missing and prompt(question, " ".join(missing)) != "yes":
             raise ResourceError(f'The answer was not "yes". {UNCHANGED}')
+
+    def written(self) -> str:
+        """The text of the inventory; empty if there is none."""
+        file = self.folder / inventory_folder.HOSTS
+        return file.read_text(encoding="utf-8") if file.exists() else ""
+
+    def look_again(self, login: Object, old: plan.Cluster, before: str) -> None:
+        """Raise ResourceError if somebody else has been at work while the question was waiting."""
+        problems = Problems()
+        with closing(client.Client(login | {"password": self.options["password"]})) as session:
+            problems.extend("", plan.check_wishes(facts.read(session), old, self.wishes))
+        if self.written() != before:
+            problems.add("", f"{self.folder / inventory_folder.HOSTS} has changed since the plan; run this again.")
+        stop_at(problems)
 
     def pin(self, fingerprints: list[str]) -> None:
         """Keep the fingerprints of all hosts, because each can become the coordinator."""

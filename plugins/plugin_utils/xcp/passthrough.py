@@ -127,12 +127,15 @@ class Passthrough(client.PoolResource):
         """The VMs migrate away, and come back, so that the next host's find room."""
         pool = facts.read(self.client)
         host = pool.host(wanted["host"])
+        # Another run may have been faster.
+        if not (kept := host.keeps(wanted["controllers"])):
+            return
         if away := [one.name for one in pool.hosts.values() if one is not host and not (one.live and one.enabled)]:
             raise ResourceError(f"{host.name} is not rebooted while {some(away)} is away; run this again later.")
         guests = pool.running_on(host)
         seconds = 3 * PATIENCE + sum(guest.memory for guest in guests) / SLOWEST_BYTES_PER_SECOND
         tell(f"{host.name}: {len(guests)} VMs migrate away, and it reboots.")
-        for address in host.keeps(wanted["controllers"]):
+        for address in kept:
             self.client.call("PCI.disable_dom0_access", host.controllers[address].reference)
         self.client.call("host.disable", host.reference)
         try:

@@ -202,6 +202,8 @@ class CloudVms(client.PoolResource):
         """Make the parts that are missing, and start the VM."""
         name, host, now = wanted["name"], self.pool.host(wanted["host"]), current or {"disks": []}
         if not (guest := self.pool.ours(name)):
+            if facts.read(self.client).ours(name):
+                raise ResourceError(f"{name}: another run has just created it; let that one finish.")
             tell(f"{name} is created on {host.name}.")
             laptop.forget_host_key(wanted["address"])
             reference = self.client.call("VM.create", record(wanted, host))

@@ -9,7 +9,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.xcp import client, image, trust
+from ansible_collections.cairn.hci.plugins.plugin_utils.xcp import client, image, passthrough, trust, vms
 
 from tests.unit.programs import ROOT
 from tests.xcp.dom0 import SPARE, SYSTEM
@@ -120,6 +120,34 @@ def test_a_host_whose_vms_fail_to_leave_stays_in_service(pool):
     with pytest.raises(ResourceError, match=r"refuses host.evacuate \(VM_MIGRATE_FAILED\)"):
         take(pool, 2)
     assert pool.changes == ["PCI.disable_dom0_access", "host.disable", "host.evacuate", "host.enable"]
+
+
+def meanwhile(monkeypatch, resource, other_run):
+    """Let another run go first, between the plan and the work."""
+    apply_all = resource.apply_all
+
+    def later(self, work):
+        monkeypatch.setattr(resource, "apply_all", apply_all)
+        other_run()
+        apply_all(self, work)
+
+    monkeypatch.setattr(resource, "apply_all", later)
+
+
+@pytest.mark.slow
+def test_two_runs_reboot_a_host_once(pool, monkeypatch):
+    meanwhile(monkeypatch, passthrough.Passthrough, lambda: take(pool, 2))
+    take(pool, 2)
+    assert pool.changes.count("host.reboot") == 1
+
+
+@pytest.mark.slow
+def test_two_runs_create_a_vm_once(pool, image, monkeypatch):
+    given_up(pool)
+    meanwhile(monkeypatch, vms.CloudVms, lambda: create(pool, image))
+    with pytest.raises(ResourceError, match="another run has just created"):
+        create(pool, image)
+    assert pool.changes.count("VM.create") == 1
 
 
 @pytest.mark.slow

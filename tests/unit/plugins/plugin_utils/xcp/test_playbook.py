@@ -26,12 +26,13 @@ FREE = [f"127.0.0.{one}" for one in range(21, 26)]
 def propose(pool, tmp_path, monkeypatch):
     """`propose("yes", "no")` answers the questions of the action."""
 
-    def run(*answers, check=False, **options):
+    def run(*answers, check=False, variables=None, **options):
         left = list(answers)
         for module in (xcp_proposal, trust):
-            monkeypatch.setattr(module, "prompt", lambda *_question: left.pop(0))
+            monkeypatch.setattr(module, "prompt", lambda *_question: one() if callable(one := left.pop(0)) else one)
         action = xcp_proposal.ActionModule.__new__(xcp_proposal.ActionModule)
         action._task = SimpleNamespace(check_mode=check)
+        action.variables = variables or {}
         usual = {"servers": ADDRESSES, "password": PASSWORD, "port": pool.port, "inventory": str(tmp_path / "mine")}
         return action.hold(usual | options)
 
@@ -57,6 +58,32 @@ def test_without_consent_nothing_is_written(pool, propose, answers, options, wor
         propose(*answers, **options)
     assert (pool.changes, pool.sessions) == ([], set())
     assert [*pool.folder.parent.glob("home/*"), *pool.folder.parent.glob("mine")] == []
+
+
+def test_a_late_yes_keeps_the_inventory_and_the_secrets_of_another_run(propose, tmp_path):
+    kept = {}
+
+    def files():
+        return {path: path.read_bytes() for path in tmp_path.glob("[mh]*/**/*") if path.is_file()}
+
+    def after_another_run():
+        propose("yes", confirm=True, reboot=True, addresses=FREE)
+        kept.update(files())
+        return "yes"
+
+    with pytest.raises(ResourceError, match="has changed since"):
+        propose("yes", after_another_run)
+    assert files() == kept
+
+
+def test_a_late_yes_does_not_adopt_the_vms_of_another_inventory(pool, propose, tmp_path):
+    def after_another_run():
+        pool.add_guest(pool.record["master"], "cairn-xcp1", other_config={"cairn-name": "cairn-xcp1"})
+        return "yes"
+
+    with pytest.raises(ResourceError, match="already has cairn-xcp1"):
+        propose("yes", after_another_run)
+    assert not (tmp_path / "mine").exists()
 
 
 def test_check_mode_avoids_addresses_that_answer(pool, propose, tmp_path):
