@@ -15,6 +15,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import invento
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import UNCHANGED, Dialog, prompt, stop_at, tell
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import CUT_AT_SPACE, LOOSE_WORDS
 from ansible_collections.cairn.hci.plugins.plugin_utils.xcp import client, dom0, facts, image, inventory, plan, trust
 from ansible_collections.cairn.hci.plugins.plugin_utils.xcp.step import checked
 
@@ -80,6 +81,8 @@ class ActionModule(Dialog):
     def check_input(self) -> None:
         """Raise ResourceError for all that is wrong without a look at the pool."""
         problems = Problems()
+        if LOOSE_WORDS in self.variables:
+            problems.add("", CUT_AT_SPACE)
         if not self.wishes.servers:
             problems.add("", "Name the hosts of the pool, as in -e servers=192.0.2.11,192.0.2.12,192.0.2.13.")
         for one in (one for one in self.wishes.servers if not isinstance(ip.address(one), IPv4Address)):

@@ -79,6 +79,11 @@ def test_a_check_shows_all_and_changes_nothing(run, server):
     assert set(server()["power"].values()) == {"poweredOn"}
 
 
+def test_a_space_does_not_drop_the_vm_to_leave_out(run, server):
+    assert "ends at a space" in run("import", server, "-e", "machines=app*, !app2", status=2).words
+    assert set(server()["power"].values()) == {"poweredOn"}
+
+
 def test_vms_that_do_not_fit_are_not_shut_down(run, disk):
     with Vcenter(*(old_vm(f"big{at}", disk("a"), number=at, memory=30 << 10) for at in range(1, 5))) as server:
         assert "Nothing was changed" in run("import", server, machines="*", status=2).words

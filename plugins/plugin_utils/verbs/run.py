@@ -17,6 +17,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables, node_facts
 
+# Of -e 'a=b, c', Ansible keeps c in this variable. It may be a part of a password, so it isn't shown.
+LOOSE_WORDS = "_raw_params"
+CUT_AT_SPACE = """A value after -e ends at a space; leave the space out, or quote twice, as in -e 'NAME="a b"'."""
+
 
 def comma_separated(value: Any) -> list[str]:
     """Return the names in a text such as `web1,web2`, a list, or None."""

@@ -20,7 +20,7 @@ from urllib.parse import unquote
 from ansible_collections.cairn.hci.plugins.module_utils.command import excerpt
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import aligned, human
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
+from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import CUT_AT_SPACE, LOOSE_WORDS, Run
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.vms import NAME
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import foreign, foreign_notes
 
@@ -44,6 +44,8 @@ def _mapping(run: Run, name: str) -> dict[str, str]:
 
 def list_vmware(run: Run) -> Object:
     """Check the source and its password. Return where to log in, and the patterns."""
+    if LOOSE_WORDS in run.variables:
+        run.refuse("bad_choice", f"{CUT_AT_SPACE} {UNCHANGED}")
     match = SOURCE.fullmatch(run.text("source"))
     if not match or not 0 < int(match[3] or 443) < 1 << 16:
         text = "Give the vCenter or ESXi host without a password, such as -e source=vmware://root@esxi1."

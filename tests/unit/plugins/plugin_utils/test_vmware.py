@@ -18,6 +18,7 @@ PLACE = {"host": "fd00::1", "port": 8443, "user": "admin@vsphere.local", "finger
         ({"source": "vmware://esxi1:99999"}, "not_given"),
         ({"url_password": ""}, "not_given: the password of admin@vsphere.local on fd00::1"),
         ({"machines": "", "folder": "/"}, "not_given: Choose VMs"),
+        ({"machines": "web*,", "_raw_params": "!web3"}, "bad_choice: ends at a space"),
         ({"networks": "lan", "pools": {"a": 1}}, "bad_choice bad_choice: give it as JSON"),
         ({"names": '{"a": "b c"}'}, "bad_choice: 'b c' must consist of"),
         ({"bus": "nvme", "shutdown_timeout": "soon"}, "bad_choice bad_choice"),

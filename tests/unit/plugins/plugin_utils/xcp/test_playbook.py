@@ -46,6 +46,7 @@ def propose(pool, tmp_path, monkeypatch):
         ([], {"servers": ["xcp1"], "password": ""}, "xcp1 is not an IPv4 address.*\nRoot's password is missing"),
         ([], {"image": "/nowhere.raw"}, "there is no file"),
         ([], {"fingerprint": ["ab"]}, "is not one of SHA-256"),
+        ([], {"variables": {"_raw_params": "127.0.0.12/0000:04:00.0"}}, "ends at a space"),
         (["no"], {}, 'not "yes"'),
         (["yes"], {"password": "wrong"}, "check root's password"),
         (["yes", "y"], {}, 'not "yes"'),
