@@ -44,6 +44,8 @@ def use_of(host: Host, address: str) -> str | None:
         return f"belongs to the VM {vms[0]}"
     if full := [disk for disk in disks if disk.content]:
         return f"has the disk {full[0].kernel} with {full[0].content}"
+    if not host.keeps([address]):
+        return "is hidden, so its disks can't be checked until you run 'xe pci-enable-dom0-access' and reboot"
     return None if disks else "has no disk that the host can see"
 
 

@@ -102,6 +102,17 @@ def check_wishes(pool: Pool, old: Cluster, wishes: Wishes) -> Iterator[str]:
     for one in (one for one in wishes.controllers if one.partition("/")[0] not in names or "/" not in one):
         example = (new or list(pool.hosts.values()))[0].address
         yield f"controllers: {one} names no host and controller; write it like {example}/0000:04:00.0."
+    yield from _contradictions(pool, old, wishes)
+
+
+def _contradictions(pool: Pool, old: Cluster, wishes: Wishes) -> Iterator[str]:
+    """The wishes that come too late, because the inventory counts."""
+    remedy = "leave this out, or correct the inventory"
+    for vm in (vm for vm in old.vms if vm["controllers"] and vm["host"] in pool.hosts):
+        if (named := wishes.controllers_of(pool.hosts[vm["host"]])) and set(named) != set(vm["controllers"]):
+            yield f"controllers: the inventory already gives {some(vm['controllers'])} to {vm['name']}; {remedy}."
+    if old.nodes and not new_hosts(pool, old, wishes) and not set(wishes.addresses) <= set(old.addresses):
+        yield f"addresses: the inventory already has {some(old.addresses, 8)}; {remedy}."
 
 
 def candidates(pool: Pool, wishes: Wishes) -> list[str]:

@@ -156,6 +156,11 @@ def guest(**fields):
     return lambda desk: desk.pool.guests.append(Guest("", "", **fields))
 
 
+def hidden_before(desk):
+    equip(desk.second, {SYSTEM: usual_drives(2)[SYSTEM]})
+    desk.second.controllers[SPARE] = Controller("", SPARE, "Example", "disabled")
+
+
 FIVE = [f"192.0.2.{one}" for one in range(20, 25)]
 
 
@@ -176,6 +181,7 @@ FIVE = [f"192.0.2.{one}" for one in range(20, 25)]
         (drives(signature="zfs_member"), f"({SYSTEM} has the host's system; {SPARE} has the disk sdb with zfs_member)"),
         (drives(partitions=[("", "")]), f"{SPARE} has the disk sdb with partitions"),
         (drives(size=0), f"{SPARE} has no disk that the host can see"),
+        (hidden_before, "until you run 'xe pci-enable-dom0-access' and reboot"),
         (drives(name="wwn-{{x}}"), "xcp2: the disk sdb has no name in /dev/disk/by-id"),
         (drives(name="nvme-eui.0001"), "nvme-eui.0001 is attached more than once"),
         (named(servers=["192.0.2.11", "192.0.2.12"]), "name at least 3 hosts"),
@@ -201,6 +207,19 @@ def test_a_second_run_proposes_nothing(desk):
     desk.old = inventory.declared(groups_of(desk.built()))
     assert (desk.cluster(), plan.rebooted(desk.pool, desk.old)) == (desk.old, [])
     assert len(list(plan.consequences(desk.pool, desk.old))) == 2
+
+
+@pytest.mark.parametrize(
+    ("wishes", "words"),
+    [
+        ({"controllers": [f"192.0.2.12/{SPARE}"], "addresses": ["192.0.2.14", "192.0.2.18"]}, ""),
+        ({"controllers": [f"192.0.2.12/{OTHER}"]}, f"controllers: the inventory already gives {SPARE} to cairn-xcp2"),
+        ({"addresses": FIVE}, "addresses: the inventory already has 192.0.2.14"),
+    ],
+)
+def test_a_later_wish_that_the_inventory_contradicts_is_not_ignored(desk, wishes, words):
+    desk.old, desk.named = desk.cluster(), wishes
+    assert [words in one for one in desk.judge()[1]] == [True] * bool(words)
 
 
 def as_blocks(text):
