@@ -35,6 +35,7 @@ SETTING = re.compile(r'^\s*([\w.:-]+)\s*=\s*"?(.*?)"?\s*$', re.MULTILINE)
 EXTENT = re.compile(r'^\s*(?:RW|RDONLY|NOACCESS) +(\d{1,15}) +(\w+)(?: +"(.*)"(?: +(\d{1,15}))?)?', re.MULTILINE)
 # In the order in which VMware's firmware tries them.
 BUSES = ("ide", "scsi", "sata", "nvme")
+SHARED_BUSES = ("physical", "virtual")
 DRIVE = re.compile(rf"({'|'.join(BUSES)})(\d{{1,2}}):(\d{{1,3}})")
 OTHER_DEVICE = re.compile(r"(?:serial|parallel|pcipassthru|nvdimm|precisionclock)\d+|sound|usb\.autoconnect.*")
 # The settings that are read, describe the file, or only concern the old hypervisor.
@@ -42,13 +43,15 @@ KNOWN = re.compile(
     r"(?:ide|scsi|sata|nvme|ethernet|floppy|serial|parallel|pcipassthru|nvdimm|precisionclock)\d.*"
     r"|(?:usb|ehci|sound|vtpm|uuid|vc|vm|vmx|mks|gui|log|guestinfo|guestos|powertype|toolscripts|toolsinstallmanager"
     r"|monitor|checkpoint|remotedisplay|bios|mem|cpuid|vcpu|vmxstats|viv|disk|ctk|numvcpus|memsize|displayname"
-    r"|annotation|config|cleanshutdown|extendedconfigfile|\.encoding|replay|vmware|ctkenabled|chipset)(?:[._].*)?"
+    r"|annotation|config|cleanshutdown|extendedconfigfile|\.encoding|replay|vmware|ctkenabled|chipset"
+    r"|(?:host|guest|user)cpuid|ftcpt|vmci|guestosaltname)(?:[._].*)?"
 )
 SNAPSHOT = "is a snapshot or a linked clone; delete the VM's snapshots, or make a full clone"
 RAW_DEVICE = "is a raw device (RDM); move it into a virtual disk"
 ENCRYPTED = "is encrypted; decrypt the VM"
 VSAN = "is on vSAN or a vVol, which has no files to read; move it to a VMFS or NFS datastore"
 SHARED = "is shared with other VMs; detach it"
+NONPERSISTENT = "forgets its changes when the VM is off; make it persistent"
 
 
 @dataclass(frozen=True)
@@ -170,11 +173,14 @@ def disk_at(place: str, keys: Fields, folder: str) -> Object:
     written = keys.get(f"{place}.filename", "")
     reference = written.replace("\\", "/")
     parts = parts_beside(folder, [reference])
+    kind, sharing, mode = (keys.get(f"{place}.{key}", "").lower() for key in ("devicetype", "sharing", "mode"))
     try:
-        if "passthru" in keys.get(f"{place}.devicetype", "") or keys.get(f"{place}.devicetype") == "rawDisk":
+        if "passthru" in kind or kind == "rawdisk":
             raise ResourceError(RAW_DEVICE)
-        if keys.get(f"{place}.sharing") == "multi-writer":
+        if sharing == "multi-writer" or keys.get(f"{place.partition(':')[0]}.sharedbus", "").lower() in SHARED_BUSES:
             raise ResourceError(SHARED)
+        if "nonpersistent" in mode:
+            raise ResourceError(NONPERSISTENT)
         moved = posixpath.basename(reference)
         # Disks on two datastores usually have the same name, and then only one can be here.
         twins = [one for key, one in keys.items() if key.endswith(".filename") and re.split(r"[/\\]", one)[-1] == moved]

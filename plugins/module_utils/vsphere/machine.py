@@ -96,8 +96,7 @@ class OldVm:
             vmx.VSAN: datastore.get("summary.type", "").lower().startswith(("vsan", "vvol")),
             vmx.SNAPSHOT: getattr(backing, "parent", None) and not self.vm.get("snapshot"),
             vmx.SHARED: getattr(backing, "sharing", None) == "sharingMultiWriter" or bus not in {None, "noSharing"},
-            "forgets its changes when the VM is off; make it persistent": "nonpersistent"
-            in (getattr(backing, "diskMode", None) or ""),
+            vmx.NONPERSISTENT: "nonpersistent" in (getattr(backing, "diskMode", None) or ""),
             "is no flat file; clone the VM": "FlatVer2" not in kind_of(backing) and not self.vm.get("snapshot"),
         }
         return next((text for text, found in faults.items() if found), "")

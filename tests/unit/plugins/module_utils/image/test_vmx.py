@@ -67,6 +67,12 @@ def test_the_settings(tmp_path):
     ] == []
 
 
+def test_what_esxi_writes_by_itself_is_not_named(tmp_path):
+    own = ("hostCPUID.0", "guestCPUID.80000001", "userCPUID.1", "ftcpt.ftEncryptionMode", "vmci.filter.enable")
+    more = "".join(f'{key} = "1"\n' for key in (*own, "guestOSAltName")) + 'scsi0.sharedBus = "NONE"'
+    assert machine(tmp_path, more)["notes"] == machine(tmp_path)["notes"]
+
+
 def test_the_boot_disk_comes_first_and_one_of_another_datastore_is_found(tmp_path):
     (tmp_path / "b.vmdk").write_text('RW 1024 VMFS "a-flat.vmdk"')
     more = 'nvme0:0.present = "TRUE"\nnvme0:0.fileName = "/vmfs/volumes/two/a/b.vmdk"\n'
@@ -122,6 +128,9 @@ SECOND = 'scsi0:2.present = "TRUE"\nscsi0:2.fileName = '
         (f'{SECOND}"b.vmdk"', FLAT, "'b.vmdk', which is missing"),
         (f'{SECOND}"/vmfs/volumes/two/a/a.vmdk"', FLAT, "has the name of another disk"),
         ('scsi0:0.sharing = "multi-writer"', FLAT, "is shared"),
+        ('scsi0.sharedBus = "physical"', FLAT, "is shared"),
+        ('scsi0:0.mode = "independent-nonpersistent"', FLAT, "forgets its changes"),
+        ('SCSI0:0.DEVICETYPE = "SCSI-PASSTHRU"', FLAT, "is a raw device"),
         ('encryption.keySafe = "vmware:key/list"', FLAT, "a.vmx is encrypted"),
         ('checkpoint.vmState = "a.vmss"', FLAT, "is suspended"),
         ('guestOS = "arm-debian12-64"', FLAT, "is for arm processors"),
