@@ -25,6 +25,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Pro
 FRR_UNIT = "/etc/systemd/system/frr.service.d/cairn.conf"
 EVPN = "network_evpn"
 SHORT, LONG = 2**16, 2**32
+# What the kernel's TCP-MD5 takes.
+PASSWORD_BYTES = 80
 
 
 def shared(inventory: Inventory) -> dict[str, Object]:
@@ -87,6 +89,9 @@ def _check_neighbors(variable: str, neighbors: list[Object], problems: Problems)
         if not re.fullmatch(r"\S*", one.get("password") or ""):
             text = f"{variable}.neighbors: the password of {one['address']} can't have spaces."
             problems.add("", mistake(variable, text))
+        elif len((one.get("password") or "").encode()) > PASSWORD_BYTES:
+            text = f"{variable}.neighbors: the password of {one['address']} is longer than {PASSWORD_BYTES} bytes."
+            problems.add("", mistake(variable, f"{text} Choose a shorter one."))
     if variable == EVPN:
         places = ((f"{EVPN}.neighbors[{number}]", one["address"]) for number, one in enumerate(neighbors))
         check_once(places, "address", problems)

@@ -39,6 +39,7 @@ def test_settings_without_an_overlay_do_nothing(evpn):
         ({"neighbors": [SWITCH | {"address": "2001:db8::1"}]}, "2001:db8::1 has IPv6"),
         ({"neighbors": [SWITCH | {"address": "switch"}]}, "network_evpn.neighbors"),
         ({"neighbors": [SWITCH | {"password": "a\nb"}]}, "the password of 192.0.2.1 can't have spaces"),
+        ({"neighbors": [SWITCH | {"password": "ä" * 41}]}, "the password of 192.0.2.1 is longer than 80 bytes"),
         ({"neighbors": [SWITCH, SWITCH]}, "192.0.2.1"),
     ],
 )
