@@ -77,7 +77,7 @@ def test_a_pool_outside_ceph_gets_whole_disks(disk, node):
 
 def test_one_failure_leaves_the_others_alone(disk, node):
     vms = {name: old_vm(name, disk(name)) for name in ("deaf", "good", "saved", "short", "taken")}
-    vms["deaf"]["deaf"] = vms["saved"]["snapshot"] = vms["short"]["off"] = True
+    vms["deaf"]["deaf"] = vms["saved"]["snapshot"] = vms["short"]["off"] = vms["deaf"]["autostart"] = True
     node["vms"].create("taken.disk0", 512)
     with Vcenter(*vms.values()) as server:
         (node.folder / "short.raw").write_bytes(bytes(512))
@@ -86,6 +86,7 @@ def test_one_failure_leaves_the_others_alone(disk, node):
     assert found["ready"] == node.files() == ["good"]
     said = {"deaf": "did not shut down within 1 s", "saved": "has snapshots", "short": "416", "taken": "does not come"}
     assert [name for name, text in said.items() if text not in found["left"][name]] == []
+    assert [name for name, text in found["left"].items() if "no longer starts with its host" in text] == ["deaf"]
 
 
 def test_nothing_is_shut_down_unless_all_fit(disk, node, monkeypatch):

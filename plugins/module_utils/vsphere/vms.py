@@ -72,13 +72,14 @@ class OldVms:
 
     def shut_down(self, identities: Collection[str], seconds: int) -> dict[str, str]:
         """Shut described VMs down together, never by force. Return the problem of each one that isn't off then."""
-        problems, waiting = {}, {}
+        problems, waiting, kept_off = {}, {}, set()
         for key in identities:
             old = self.vms[key]
             try:
                 # The new VM has its addresses.
                 if starts_with_host(key, old.host):
                     self.server.keep_off(old.vm["self"], old.host["configManager.autoStartManager"])
+                    kept_off.add(key)
                 if old.vm[POWER] != "poweredOff":
                     self.server.shut_down(old.vm["self"])
                     waiting[key] = old.vm["self"]
@@ -99,7 +100,8 @@ class OldVms:
             return not waiting
 
         wait(are_off, seconds, pause=LOOK_SECONDS)
-        return problems | dict.fromkeys(waiting, silence[0] if silence else late)
+        problems |= dict.fromkeys(waiting, silence[0] if silence else late)
+        return {key: text + " It no longer starts with its host." * (key in kept_off) for key, text in problems.items()}
 
 
 def look_up(params: Object) -> list[Object]:

@@ -110,6 +110,14 @@ class Choices:
         self.names, self.bridges, self.isolated = _mapping(run, "names"), run.get("bridges"), run.get("isolated")
         self.known = [*self.bridges, *self.isolated]
         self.olds = list(dict.fromkeys(nic["network"] for one in machines for nic in one["nics"]))
+        stores = {disk["datastore"] for one in machines for disk in one["disks"]}
+        names = {one[key] for one in machines for key in ("id", "name")}
+        # One set of answers may serve several batches, so these are no mistakes for certain.
+        self.unused = [
+            f"{answer} has {_joined(spare)}, which no chosen VM has; check the spelling."
+            for answer, there in (("networks", self.olds), ("pools", stores), ("names", names))
+            if (spare := [old for old in _mapping(run, answer) if old not in there])
+        ]
         for old in self.olds:
             if not (match := TARGET.fullmatch(self.target(old))) or match[1] not in self.known:
                 there = f"there is {_joined(self.known) or 'none'}"
@@ -167,7 +175,7 @@ class Choices:
             found.append("It is not known to be Linux, so virt-v2v leaves it alone.")
         if not machine["running"] and not declared and name not in _existing(self.run):
             found.append("It is off, and will run here. To keep it off, declare it with vm_power: stopped.")
-        return found
+        return found + self.unused
 
 
 def _existing(run: Run) -> set[str]:

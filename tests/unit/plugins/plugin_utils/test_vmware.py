@@ -50,6 +50,13 @@ def test_networks_and_pools_are_mapped_once():
     assert sum("choose lan:0" in line for line in found["lines"]) == 1
 
 
+def test_an_answer_that_concerns_no_vm_is_named():
+    found = choose(old("a"), old("b"), pools={"sdd": "fast", "slow": "vms"}, names={"vm-a": "c", "b": "d"})
+    assert [line for line in found["lines"] if "spelling" in line] == [
+        "  pools has sdd, which no chosen VM has; check the spelling."
+    ]
+
+
 def test_each_network_without_a_choice_is_named():
     found = choose(
         old("a", "LAN", "dmz"), old("b", "DMZ"), old("c", "X", refusals=["No."]), network="", networks={"DMZ": "dmx"}
