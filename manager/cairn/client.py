@@ -15,6 +15,7 @@ import ssl
 import time
 from collections.abc import Callable, Generator, Iterator
 from contextlib import contextmanager
+from hashlib import sha256
 from pathlib import Path
 from typing import Any, Self, TypeVar
 from urllib.parse import quote
@@ -33,6 +34,8 @@ from cairn.models import (
     AccountEdit,
     Capacity,
     Change,
+    ClusterAddress,
+    ClusterOverview,
     Code,
     Delivery,
     Download,
@@ -42,7 +45,9 @@ from cairn.models import (
     ImportChoices,
     ImportPreview,
     Incident,
+    Introduction,
     Journal,
+    ListedVm,
     Load,
     Login,
     Loss,
@@ -58,6 +63,7 @@ from cairn.models import (
     Occupant,
     Offer,
     Order,
+    Parting,
     Place,
     Power,
     Problem,
@@ -77,6 +83,7 @@ from cairn.models import (
     StoredImage,
     Task,
     Token,
+    Trust,
     Updates,
     Upload,
     UploadState,
@@ -97,12 +104,16 @@ PATIENCE = 300  # seconds for which the manager may be away during a run, for ex
 
 
 class Cairn:
-    """A manager's API. If the system doesn't know its authority, `trust` has that as PEM, or the file in CAIRN_CA."""
+    """A manager's API. If the system doesn't know its authority, `trust` has that as PEM, or the file in CAIRN_CA.
 
-    def __init__(self, url: str, token: str = "", trust: str = "") -> None:
-        self._ssl = _trusting(trust)
+    With a `cluster`, all is about that other cluster, which the manager asks in your name.
+    """
+
+    def __init__(self, url: str, token: str = "", trust: str = "", cluster: str = "") -> None:
+        self._ssl = trusting(trust)
         self._headers = {"Authorization": f"Bearer {token}"} if token else {}
-        address = f"{url.rstrip('/')}/api/v1/"
+        prefix = f"/clusters/{quote(cluster, safe='')}" if cluster else ""
+        address = f"{url.rstrip('/')}{prefix}/api/v1/"
         self.http = httpx.Client(base_url=address, headers=self._headers, verify=self._ssl, timeout=TIMEOUT)
 
     def __enter__(self) -> Self:
@@ -245,7 +256,7 @@ class Cairn:
         try:
             return connect(address, additional_headers=self._headers, ssl=secure, open_timeout=TIMEOUT)
         except InvalidStatus as error:
-            raise _refusal(httpx.Response(error.response.status_code, content=error.response.body)) from error
+            raise refusal(httpx.Response(error.response.status_code, content=error.response.body)) from error
         except OSError as error:
             raise _silence(url.host, error) from error
 
@@ -482,6 +493,38 @@ class Cairn:
         """Remove the second factor of a user who has lost it."""
         self._call("DELETE", f"accounts/{name}/factor")
 
+    # -- Several clusters
+
+    def clusters(self) -> list[ClusterOverview]:
+        """Return the health and room of all clusters that the manager shows, its own first."""
+        return self._get(list[ClusterOverview], "clusters")
+
+    def search(self, text: str = "") -> list[ListedVm]:
+        """Return the VMs of all clusters, or those with some words in their name, address, node, cluster or groups."""
+        return self._get(list[ListedVm], "search", text=text)
+
+    def add_cluster(self, name: str, address: ClusterAddress) -> Introduction:
+        """Show another cluster. Its manager must then be given a trust with the hash that this returns."""
+        return Introduction.model_validate_json(
+            self._call("PUT", f"clusters/{name}", json=address.model_dump()).content
+        )
+
+    def remove_cluster(self, name: str) -> Parting:
+        """Forget another cluster, and ask it to end its trust."""
+        return Parting.model_validate_json(self._call("DELETE", f"clusters/{name}").content)
+
+    def trusts(self) -> list[Trust]:
+        """Return the clusters through whose managers people may use this one."""
+        return self._get(list[Trust], "trusts")
+
+    def give_trust(self, trust: Trust) -> Trust:
+        """Let people come through another manager. It is a commit, and counts at once."""
+        return self._send(Trust, "trusts", trust)
+
+    def take_trust_back(self, name: str) -> None:
+        """End a trust at once."""
+        self._call("DELETE", f"trusts/{name}")
+
     # -- HTTP
 
     def _get(self, kind: type[T], path: str, **query: Any) -> T:
@@ -503,13 +546,13 @@ class Cairn:
         try:
             with self.http.stream(method, quote(path), **more) as response:
                 if response.is_error:
-                    raise _refusal(response)
+                    raise refusal(response)
                 yield response
         except httpx.TransportError as error:
             raise _silence(self.http.base_url.host, error) from error
 
 
-def _trusting(trust: str) -> ssl.SSLContext:
+def trusting(trust: str) -> ssl.SSLContext:
     """Return what accepts only one authority; by default, those of the system and that in CAIRN_CA."""
     context = ssl.create_default_context(cadata=trust or None)
     file = "" if trust else os.environ.get("CAIRN_CA", "")
@@ -525,12 +568,21 @@ def _trusting(trust: str) -> ssl.SSLContext:
     return context
 
 
+def fingerprint_of(certificate: bytes) -> str:
+    """Return the SHA-256 of a certificate in DER."""
+    return sha256(certificate).hexdigest()
+
+
+def unverified(error: BaseException | None) -> ssl.SSLCertVerificationError | None:
+    """Return the cause of an error, if that is a certificate."""
+    while error and not isinstance(error, ssl.SSLCertVerificationError):
+        error = error.__cause__ or error.__context__
+    return error if isinstance(error, ssl.SSLCertVerificationError) else None
+
+
 def _silence(host: str, error: Exception) -> Unavailable:
     """Return why there is no answer."""
-    cause: BaseException | None = error
-    while cause and not isinstance(cause, ssl.SSLCertVerificationError):
-        cause = cause.__cause__ or cause.__context__
-    if not isinstance(cause, ssl.SSLCertVerificationError):
+    if not (cause := unverified(error)):
         return Unavailable(f"{host} does not answer: {error}.")
     return Unavailable(
         f"The certificate of {host} can't be verified: {cause.verify_message.rstrip('.')}. If the cluster has issued "
@@ -538,7 +590,7 @@ def _silence(host: str, error: Exception) -> Unavailable:
     )
 
 
-def _refusal(response: httpx.Response) -> Refused:
+def refusal(response: httpx.Response) -> Refused:
     """Return the exception that an answer stands for."""
     try:
         problems = Problems.model_validate_json(response.read()).problems

@@ -9,11 +9,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 from enum import StrEnum
-from typing import Any, Literal
+from typing import Annotated, Any, Literal
 
-from pydantic import BaseModel, Field
+from pydantic import AwareDatetime, BaseModel, Field
 
-from cairn.words import names
+from cairn.words import duration, names
 
 
 class Level(StrEnum):
@@ -218,6 +218,24 @@ class Nic(BaseModel):
     sent: float | None = None
 
 
+class Mirror(BaseModel):
+    """The copy of a VM in the second cluster. Without `due`, nothing is known of it."""
+
+    at: AwareDatetime | None = None  # the moment of the newest complete copy
+    due: AwareDatetime | None = None  # when a newer one must have arrived
+
+    def is_late(self, now: datetime) -> bool:
+        """Whether a newer copy should have arrived."""
+        return self.due is not None and self.due < now
+
+    def age(self, now: datetime) -> str:
+        """Say how old the copy is."""
+        if not self.at:
+            return "no complete copy yet" if self.due else "age of the copy unknown"
+        old = f"copy {duration(max((now - self.at).total_seconds(), 0))} old"
+        return f"{old}, overdue" if self.is_late(now) else old
+
+
 class Vm(BaseModel):
     """A virtual machine."""
 
@@ -240,6 +258,7 @@ class Vm(BaseModel):
     waits: list[str] = []  # variables that take effect at its next start
     backup: datetime | None = None  # when the last good one was made
     elsewhere: str = ""  # the other cluster that it belongs to; this one only has copies of its disks
+    mirror: Mirror | None = None  # on both sides, if it is copied from one cluster to another
 
 
 class Pool(BaseModel):
@@ -753,7 +772,7 @@ class Change(BaseModel):
     state: ChangeState
     edits: list[Edit] = []
     pushed: bool = False  # it came by git, or takes such a change back: it may change more than its edits say
-    users: bool = False  # it changes the manager's users, counts at once, and can't be reverted
+    users: bool = False  # it changes the manager's users or clusters, counts at once, and can't be reverted
     reverts: str = ""  # the change that it takes back
     restores: list[str] = []  # the images that it takes out of the trash, as pool/name
     diff: str = ""
@@ -975,6 +994,7 @@ class User(BaseModel):
     role: Role
     vms: list[str] | None = None  # only these VMs; None means all
     groups: list[str] = []  # in which a user of some VMs may create others
+    via: str = ""  # the cluster through whose manager they come; `name` then ends with that, as in "bob via east"
 
 
 class Account(BaseModel):
@@ -1073,3 +1093,104 @@ class NewToken(BaseModel):
     """A token, shown only once."""
 
     token: str
+
+
+# -- Several clusters
+
+CLUSTER_NAME = r"[a-zA-Z0-9][a-zA-Z0-9._-]{0,62}"
+_HOST = r"([a-zA-Z0-9]([a-zA-Z0-9.-]{0,250}[a-zA-Z0-9])?|\[[0-9a-fA-F:]{2,39}\])"
+Amount = Annotated[int, Field(ge=0, le=1 << 62)]
+
+
+class ClusterAddress(BaseModel, extra="forbid", strict=True):
+    """Where the manager of another cluster is."""
+
+    url: str = Field(pattern=f"^https://{_HOST}(:[1-9][0-9]{{0,4}})?/?$", examples=["https://192.0.2.10"])
+    fingerprint: str = Field(pattern="^([0-9a-fA-F]{2}:?){32}$", description="The SHA-256 of its authority")
+    known_as: str = Field("", pattern=f"^({CLUSTER_NAME})?$", description="What it calls this cluster")
+
+
+class Introduction(BaseModel):
+    """What the other cluster needs to recognize this manager."""
+
+    hash: str
+
+
+class Parting(BaseModel):
+    """What has become of the trust of a cluster that was removed."""
+
+    trust_ended: bool  # Otherwise, it must be taken back there.
+
+
+class Trust(BaseModel, extra="forbid"):
+    """Another cluster, through whose manager the users of this one may come."""
+
+    name: str = Field(pattern=f"^{CLUSTER_NAME}$")
+    hash: str = Field(pattern="^[0-9a-fA-F]{64}$", description="The SHA-256 of that manager's secret")
+    role: Role = Field(Role.LOOK, description="The most that they may do")
+    users: list[str] | None = Field(None, description="Only these; by default, all")
+
+    def includes(self, user: str) -> bool:
+        """Whether a user may come."""
+        return self.users is None or user in self.users
+
+
+class Reach(StrEnum):
+    """Whether a cluster can be used from here."""
+
+    ANSWERS = "answers"
+    UNKNOWN = "not asked yet"
+    UNREACHABLE = "unreachable"
+    OLDER = "older"
+    REFUSES = "no trust"
+
+
+class Summary(BaseModel):
+    """The health and the room of a cluster. A tenant's only counts their VMs."""
+
+    health: Amount = 100
+    problems: list[Problem] = []
+    nodes: Amount = 0
+    nodes_up: Amount = 0
+    vms: Amount = 0
+    running: Amount = 0
+    memory: Amount = 0  # for VMs, on the nodes that are in service
+    memory_used: Amount = 0  # by the VMs that run
+    storage: Amount = 0
+    storage_used: Amount = 0
+
+
+class ClusterOverview(BaseModel):
+    """One of the clusters that a manager shows."""
+
+    name: str
+    own: bool = False  # it is the manager's own
+    url: str = ""  # of another one's console
+    reach: Reach = Reach.ANSWERS
+    why: str = ""  # a sentence, if it can't be used from here, or not fully
+    version: str = ""  # of its manager
+    seen: datetime | None = None  # its last answer
+    summary: Summary | None = None  # from that answer; None if there is none, or it doesn't let you in
+
+    @property
+    def level(self) -> Level | None:
+        """How urgently it needs somebody."""
+        levels = {one.level for one in self.summary.problems if not one.acknowledged} if self.summary else set()
+        if Level.ERROR in levels or self.reach == Reach.UNREACHABLE:
+            return Level.ERROR
+        return Level.WARNING if levels or self.reach != Reach.ANSWERS else None
+
+
+class ListedVm(BaseModel):
+    """A VM in the list of all clusters. The fields are those of `Vm`."""
+
+    cluster: str = ""
+    name: str
+    state: str
+    node: str = ""
+    vcpus: Amount = 0
+    memory: Amount = 0
+    address: str = ""
+    groups: list[str] = []
+    elsewhere: str = ""
+    mirror: Mirror | None = None

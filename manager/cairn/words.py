@@ -9,6 +9,7 @@ from datetime import datetime, timedelta, tzinfo
 from difflib import get_close_matches
 
 UNITS = ("KiB", "MiB", "GiB", "TiB", "PiB")
+VIA = " via "  # between a user and the cluster that they come from
 
 
 def number(value: float) -> str:
@@ -129,6 +130,16 @@ def browser(agent: str) -> str:
     names = [name for name in ("Edg", "Firefox", "Chrome", "Safari") if f"{name}/" in agent]
     systems = [name for name in ("Android", "iPhone", "Windows", "Mac", "Linux") if name in agent]
     return " on ".join([{"Edg": "Edge"}.get(names[0], names[0]), *systems[:1]]) if names else agent[:60]
+
+
+def person(author: str) -> str:
+    """Return the user behind an author: bob for "bob via east", who came through the manager of that cluster."""
+    return author.partition(VIA)[0]
+
+
+def is_by(author: str, who: str) -> bool:
+    """Whether a search for a user finds an author. An empty one finds all."""
+    return who in ("", author, person(author))
 
 
 def matches(search: str, *texts: str) -> bool:

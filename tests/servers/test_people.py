@@ -31,8 +31,8 @@ from cairn.server.people.person import People, Person
 from cryptography import x509
 from fastapi.testclient import TestClient
 
-from tests.unit.manager.api.conftest import certify
 from tests.unit.manager.demo.manager import ROOT, USERS, demo_manager
+from tests.unit.manager.demo.served import certify
 
 BASE = "dc=example,dc=test"
 SLAPD = """\

@@ -23,8 +23,8 @@ from cairn.server.settings import Settings
 from cairn.server.uploads import Uploads
 
 from tests.lab.harness.basics import record
-from tests.unit.manager.api.conftest import certify
 from tests.unit.manager.demo.manager import ROOT, TOKEN
+from tests.unit.manager.demo.served import certify
 
 MIB, GIB = 1 << 20, 1 << 30
 SERVE = """

@@ -12,10 +12,10 @@ from typing import Annotated
 import typer
 
 from cairn import __version__
-from cairn.cli import alerts, changes, images, login, network, node, trash, verbs, vm, vmware
+from cairn.cli import alerts, changes, clusters, images, login, network, node, trash, verbs, vm, vmware
 from cairn.cli.bootstrap import bootstrap
 from cairn.cli.command import explain
-from cairn.cli.config import connect
+from cairn.cli.config import CLUSTER, connect
 from cairn.errors import Refused
 
 
@@ -27,10 +27,19 @@ def show_version(asked: bool) -> None:
 
 
 Version = Annotated[bool, typer.Option("--version", help="Show the version.", callback=show_version, is_eager=True)]
+Cluster = Annotated[str, typer.Option("--cluster", metavar="NAME", help="Another cluster that the manager shows.")]
 
 
-def options(_version: Version = False) -> None:
+def options(_version: Version = False, _cluster: Cluster = "") -> None:
     """Look at a cairn.hci cluster, and change it."""
+
+
+def choose_cluster(words: list[str]) -> list[str]:
+    """Return the words after --cluster. It counts before they are parsed, because verbs and names depend on it."""
+    while words and words[0].partition("=")[0] == "--cluster":
+        name, *words = [words[0].partition("=")[2], *words[1:]] if "=" in words[0] else words[1:] or [""]
+        os.environ[CLUSTER] = name
+    return words
 
 
 def build(words: list[str]) -> typer.Typer:
@@ -47,6 +56,7 @@ def build(words: list[str]) -> typer.Typer:
     node.add_to(app)
     changes.add_to(app)
     app.add_typer(alerts.app, name="alerts")
+    app.add_typer(clusters.app, name="cluster")
     known = connect().verbs() if "run" in words else []
     app.add_typer(verbs.build(known), name="run")
     return app
@@ -57,6 +67,6 @@ def main() -> None:
     # While the shell completes a command, its words are in the environment.
     completing = " ".join(os.environ.get(name, "") for name in ("COMP_WORDS", "_TYPER_COMPLETE_ARGS"))
     try:
-        build([*sys.argv[1:2], *completing.split()[1:2]])()
+        build([*choose_cluster(sys.argv[1:])[:1], *choose_cluster(completing.split()[1:])[:1]])()
     except Refused as error:
         sys.exit(explain(error))

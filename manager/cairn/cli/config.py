@@ -13,6 +13,8 @@ from cairn.client import Cairn
 from cairn.errors import NotLoggedIn
 from cairn.private import write_private
 
+CLUSTER = "CAIRN_CLUSTER"  # --cluster sets it, too
+
 
 def config_file() -> Path:
     """Return the file that `cairn login` writes."""
@@ -31,11 +33,11 @@ class Config(BaseModel):
         """Write the file, which only its owner may read."""
         write_private(config_file(), "".join(f"{name} = {json.dumps(value)}\n" for name, value in self))
 
-    def connect(self) -> Cairn:
-        """Return a client."""
+    def connect(self, cluster: str = "") -> Cairn:
+        """Return a client, for the manager's own cluster or for another one."""
         if not self.url:
             raise NotLoggedIn("No manager is known. Run: cairn login https://ADDRESS")
-        return Cairn(self.url, self.token, self.certificate)
+        return Cairn(self.url, self.token, self.certificate, cluster)
 
 
 def load() -> Config:
@@ -50,5 +52,5 @@ def load() -> Config:
 
 
 def connect() -> Cairn:
-    """Return a client for the manager that was chosen. Its connection ends with the command."""
-    return load().connect()
+    """Return a client for the manager and the cluster that were chosen. Its connection ends with the command."""
+    return load().connect(os.environ.get(CLUSTER, ""))

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import socket
 import ssl
-from hashlib import sha256
 from typing import Annotated
 
 import httpx
@@ -14,7 +13,7 @@ from cairn.cli import users
 from cairn.cli.command import command
 from cairn.cli.config import Config, connect, load
 from cairn.cli.show import say
-from cairn.client import Cairn
+from cairn.client import Cairn, fingerprint_of
 from cairn.errors import NotLoggedIn, Refused, Unavailable
 from cairn.models import Networks, State, Token, User
 
@@ -54,7 +53,7 @@ def login(url: Url, *, user: Name = "", token: Given = "", fingerprint: Fingerpr
         name = user or typer.prompt("Name", err=True)
         password = typer.prompt("Password", hide_input=True, err=True)
         with config.connect() as cairn:
-            token = _log_in(cairn, name, password)
+            token = log_in(cairn, name, password)
     config.token = token
     with config.connect() as cairn:
         me = cairn.me()
@@ -62,7 +61,7 @@ def login(url: Url, *, user: Name = "", token: Given = "", fingerprint: Fingerpr
     return me
 
 
-def _log_in(cairn: Cairn, name: str, password: str) -> str:
+def log_in(cairn: Cairn, name: str, password: str) -> str:
     """Return a token. Only who has a second factor is asked for its code."""
     program = f"cairn on {socket.gethostname()}"
     try:
@@ -77,11 +76,16 @@ def logout() -> None:
     """Make the login of this machine invalid, and forget it."""
     config = load()
     with config.connect() as cairn:
-        for token in cairn.tokens():
-            if token.this:
-                cairn.revoke(token.id)
+        log_out(cairn)
     config.token = ""
     config.save()
+
+
+def log_out(cairn: Cairn) -> None:
+    """End the login of a client."""
+    for token in cairn.tokens():
+        if token.this:
+            cairn.revoke(token.id)
 
 
 def tokens() -> list[Token]:
@@ -97,13 +101,28 @@ def _authority(url: str, fingerprint: str) -> str:
     except httpx.TransportError as error:
         if "CERTIFICATE_VERIFY_FAILED" not in str(error):
             raise Unavailable(f"{url} does not answer: {error}.") from error
-    offered = httpx.get(f"{url}/api/v1/login/authority", verify=False).raise_for_status().text
-    found = sha256(ssl.PEM_cert_to_DER_cert(offered)).hexdigest()
+    return as_pem(confirmed_authority(url, fingerprint))
+
+
+def as_pem(certificate: bytes) -> str:
+    """Return a certificate as text."""
+    return ssl.DER_cert_to_PEM_cert(certificate)
+
+
+def confirmed_authority(url: str, fingerprint: str) -> bytes:
+    """Return the certificate of a manager's authority in DER, if it has the fingerprint or the user accepts it."""
+    try:
+        offered = ssl.PEM_cert_to_DER_cert(httpx.get(f"{url}/api/v1/login/authority", verify=False).text)
+    except httpx.TransportError as error:
+        raise Unavailable(f"{url} does not answer: {error}.") from error
+    except (httpx.InvalidURL, ValueError):
+        raise Refused(f"{url} is not the manager of a cluster; check the address.") from None
+    found = fingerprint_of(offered)
     if fingerprint and fingerprint.replace(":", "").lower() != found:
         raise Refused(f"The authority of {url} has another fingerprint: {found}.")
     if not fingerprint:
         shown = ":".join(found[place : place + 2].upper() for place in range(0, len(found), 2))
-        say(f"This machine doesn't know the authority of {url}. Its fingerprint:\n\n  {shown}")
+        say(f"The authority of {url} is not known here. Its fingerprint:\n\n  {shown}")
         say("\nEach node knows the right one:\n")
         say("  openssl x509 -noout -fingerprint -sha256 -in /etc/pki/CA/cacert.pem\n")
         if not typer.confirm("Trust it?", err=True):

@@ -28,6 +28,9 @@ END = r""".SH ENVIRONMENT
 .BR CAIRN_URL ", " CAIRN_TOKEN
 The manager's address and a token, instead of those of the last login.
 .TP
+.B CAIRN_CLUSTER
+The same as \-\-cluster.
+.TP
 .B CAIRN_CA
 A file with the certificate of the manager's authority, if neither the system nor the last login knows it.
 .SH FILES
@@ -52,7 +55,7 @@ def parameters(command: Any) -> Iterator[str]:
     """Yield the options of a command, and the arguments that have help."""
     for one in command.params:
         if one.param_type_name == "option":
-            value = "" if one.is_flag else f" {one.name.upper()}"
+            value = "" if one.is_flag else f" {one.name.lstrip('_').upper()}"
             names = ", ".join(name for name in (*one.opts, *one.secondary_opts) if name.startswith("-"))
             default = f" Default: {one.default}." if one.default and not one.is_flag else ""
             yield f".TP\n.B {escaped(names + value)}\n{escaped((one.help or '') + default)}"

@@ -16,9 +16,11 @@ from cairn.models import (
     UNDER_WAY,
     Account,
     Change,
+    ClusterOverview,
     Delivery,
     Image,
     Level,
+    ListedVm,
     Loss,
     NetworkPart,
     Networks,
@@ -37,6 +39,7 @@ from cairn.models import (
     Step,
     Task,
     Token,
+    Trust,
     Upload,
     User,
     Vm,
@@ -215,6 +218,8 @@ def vm(found: VmDetails) -> Group:
     where = f" on {found.node}" if found.node else ""
     load = f"{percent(found.cpu)} of {words.count(found.vcpus, 'CPU')}, {words.size(found.memory)}"
     lines = [f"{found.name}: {found.state}{where}. {load}. {found.address}".strip()]
+    whose = f"Belongs to {found.elsewhere}" if found.elsewhere else "Mirrored to the second cluster"
+    lines += [f"{whose}; {found.mirror.age(datetime.now(UTC))}."] if found.mirror else []
     lines += [f"Takes effect at the next start: {', '.join(found.waits)}."] if found.waits else []
     disks = [(disk.name, words.size(disk.size), disk.used and words.size(disk.used), disk.pool) for disk in found.disks]
     nics = [(nic.network, nic.address, nic.floating, ", ".join(nic.groups)) for nic in found.nics]
@@ -334,6 +339,38 @@ def _accounts(found: list[Account]) -> Table:
     return table("User,Role,Only,Logs in with", rows)
 
 
+def _clusters(found: list[ClusterOverview]) -> Group:
+    rows, lines = [], []
+    for one in found:
+        figures = ["", "", "", ""]
+        if it := one.summary:
+            room = words.share(it.memory_used, it.memory), words.share(it.storage_used, it.storage)
+            figures = [
+                f"{it.running} of {it.vms}",
+                *([f"{it.nodes_up} of {it.nodes}", *room] if it.nodes else [""] * 3),
+            ]
+        rows.append((one.name, "own" if one.own else one.reach, *figures))
+        texts = [one.why, *(problem.text for problem in (it.problems if it else []))]
+        lines += [Text(f"{one.name}: {_printable(text)}", "yellow") for text in texts if text]
+    return Group(table("Cluster,State,>VMs,>Nodes,>Memory,>Storage", rows), *lines)
+
+
+def _listed(found: list[ListedVm]) -> Table:
+    now, rows = datetime.now(UTC), []
+    for one in found:
+        state, copy = (
+            f"copy from {one.elsewhere}" if one.elsewhere else one.state,
+            one.mirror.age(now) if one.mirror else "",
+        )
+        rows.append([_printable(text) for text in (one.name, one.cluster, state, one.node, one.address, copy)])
+    return table("VM,Cluster,State,Node,Address,Mirror", rows)
+
+
+def _printable(text: str) -> str:
+    """Return another cluster's text without what would control the terminal."""
+    return "".join(filter(str.isprintable, text))
+
+
 VIEWS: dict[type, Callable[[Any], RenderableType]] = {
     Account: lambda one: _accounts([one]),
     Answer: answer,
@@ -348,6 +385,11 @@ VIEWS: dict[type, Callable[[Any], RenderableType]] = {
 LISTS: dict[type, Callable[[Any], RenderableType]] = {
     Account: _accounts,
     Change: lambda found: history("Change", found),
+    ClusterOverview: _clusters,
+    ListedVm: _listed,
+    Trust: lambda found: table(
+        "Cluster,Up to the role,Only", [(x.name, x.role, " ".join(x.users or [])) for x in found]
+    ),
     Delivery: lambda found: table("Receiver,To,Test", [(one.kind, one.to, one.text) for one in found]),
     Quota: _quotas,
     Receiver: lambda found: table("Receiver,To,Setting", [(one.kind, one.to, one.setting) for one in found]),

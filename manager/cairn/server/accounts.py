@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from threading import Lock
 from typing import Any
 
+from cairn import words
 from cairn.errors import Conflict, Forbidden, Missing, Refused
 from cairn.models import Account, AccountEdit, Problem, Role, User
 from cairn.server.inventory.users import written
@@ -70,7 +71,7 @@ def change(parts: Manager, author: User, name: str, edit: AccountEdit, seen: str
         if seen not in (None, version(old)):
             raise Conflict(f"Somebody has changed {name} meanwhile, so nothing was saved. The form shows that now.")
         new = _edited(parts, old, edit, [])
-        if name == author.name and new.stamp() != old.stamp():
+        if name == words.person(author.name) and new.stamp() != old.stamp():
             raise Refused("Only another user can change your rights. You change your password on your own page.")
         if new != old:
             people = [new if one.name == name else one for one in _people(parts)]
@@ -84,7 +85,7 @@ def remove(parts: Manager, author: User, name: str) -> None:
     """Remove a user, with their logins."""
     with EDITING:
         old = _declared(parts, name)
-        if name == author.name:
+        if name == words.person(author.name):
             raise Refused("Only another user can remove you.")
         _commit(parts, author, f"User {name}: removed", [one for one in _people(parts) if one.name != name])
         parts.users.sessions.end(*parts.users.sessions.of(name))
@@ -94,7 +95,7 @@ def remove(parts: Manager, author: User, name: str) -> None:
 
 def reset_factor(parts: Manager, author: User, name: str) -> None:
     """Remove the second factor of a user who has lost it."""
-    if name == author.name:
+    if name == words.person(author.name):
         raise Forbidden("You remove your own second factor on your own page, with a code.")
     parts.users.factors.remove(one_of(parts, name).name)
 

@@ -10,7 +10,7 @@ from functools import partial
 from fastapi import Depends, FastAPI
 
 from cairn.models import NodeState, Vm
-from cairn.server import access, api, monitoring, web
+from cairn.server import access, api, forward, monitoring, web
 from cairn.server.acme import Acme
 from cairn.server.answers import handle_errors
 from cairn.server.api.schema import Described
@@ -22,6 +22,7 @@ from cairn.server.inventory.copies import Copies
 from cairn.server.inventory.quotas import Live
 from cairn.server.manager import Manager
 from cairn.server.newcomers import Newcomers
+from cairn.server.peers import Peers
 from cairn.server.people import Users
 from cairn.server.runs import DIRECT, Catalogue, Runs
 from cairn.server.settings import Settings
@@ -44,8 +45,8 @@ def assemble(settings: Settings) -> Manager:
     runs.silent, runs.login = partial(silent_nodes, cluster), cluster.login
     runs.resting, runs.ended = partial(resting_nodes, cluster), cluster.list_volumes
     users, newcomers = Users(settings, inventory, cluster), Newcomers(settings, inventory, cluster)
-    uploads, shells = Uploads(settings), Shells(settings)
-    return Manager(settings, catalogue, inventory, runs, changes, cluster, users, newcomers, uploads, shells)
+    uploads, shells, peers = Uploads(settings), Shells(settings), Peers(inventory)
+    return Manager(settings, catalogue, inventory, runs, changes, cluster, users, newcomers, uploads, shells, peers)
 
 
 def silent_nodes(cluster: Cluster) -> list[str]:
@@ -69,7 +70,7 @@ def undeclared_vm(parts: Manager, name: str) -> Vm | None:
     """Return a VM of the cluster, unless the inventory has removed it: then it is only waiting for its run."""
     found = next((vm for vm in parts.cluster.state(watching=False).vms if vm.name == name and not vm.declared), None)
     removals = (one for one in parts.inventory.history.list(name) if one.merged and name in one.left)
-    return found if found and not any(removals) else None
+    return found if found and not found.elsewhere and not any(removals) else None
 
 
 def create_app(settings: Settings, manager: Manager | None = None) -> FastAPI:
@@ -93,6 +94,7 @@ def create_app(settings: Settings, manager: Manager | None = None) -> FastAPI:
             await working.enter_async_context(Copies(settings))
             await working.enter_async_context(Acme(settings))
             await working.enter_async_context(Housekeeper(parts))
+            await working.enter_async_context(parts.peers)
             yield
 
     app = Described(
@@ -106,8 +108,7 @@ def create_app(settings: Settings, manager: Manager | None = None) -> FastAPI:
     app.state.manager = parts
     access.protect(app)
     handle_errors(app)
-    app.include_router(api.router)
-    app.include_router(monitoring.router)
-    app.include_router(web.router)
+    for part in (api, monitoring, web, forward):
+        app.include_router(part.router)
     web.serve_files(app, settings)
     return app

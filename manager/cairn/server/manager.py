@@ -13,6 +13,7 @@ if TYPE_CHECKING:
     from cairn.server.cluster import Cluster
     from cairn.server.inventory import Inventory
     from cairn.server.newcomers import Newcomers
+    from cairn.server.peers import Peers
     from cairn.server.people import Users
     from cairn.server.runs import Catalogue, Runs
     from cairn.server.settings import Settings
@@ -34,6 +35,7 @@ class Manager:
     newcomers: Newcomers
     uploads: Uploads
     shells: Shells
+    peers: Peers
 
 
 def manager(connection: HTTPConnection) -> Manager:

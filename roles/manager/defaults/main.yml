@@ -1,5 +1,7 @@
 ---
 manager_users: []
+manager_clusters: []
+manager_trusts: []
 manager_port: 443
 manager_shell: true
 manager_pxe: false

@@ -122,6 +122,56 @@ argument_specs:
             type: dict
             default: {}
             description: The role for the DN of each group; a user gets the highest. Without one, only the users in O(manager_users) may log in.
+      manager_clusters:
+        type: list
+        elements: dict
+        default: []
+        version_added: 1.2.0
+        description:
+          - Other clusters that this manager shows and operates. C(cairn cluster add) writes an entry, and creates the secret for it.
+          - A change counts as soon as the manager's inventory has it.
+        options:
+          name:
+            type: str
+            required: true
+            description: Its name in the console, and for C(cairn --cluster).
+          url:
+            type: str
+            required: true
+            description: The address of its manager, such as V(https://192.0.2.10).
+          fingerprint:
+            type: str
+            required: true
+            description: The SHA-256 of the certificate of its authority. No other one is accepted.
+          known_as:
+            type: str
+            description: What it calls this cluster. The console then uses that name, too.
+      manager_trusts:
+        type: list
+        elements: dict
+        default: []
+        version_added: 1.2.0
+        description:
+          - Other clusters through whose managers the users in O(manager_users) may use this one. C(cairn cluster add) writes an entry.
+          - A change counts as soon as the manager's inventory has it.
+        options:
+          name:
+            type: str
+            required: true
+            description: Its name in the history, as in V(bob via east).
+          hash:
+            type: str
+            required: true
+            description: The SHA-256 of the secret with which its manager asks.
+          role:
+            type: str
+            choices: [look, operate, change]
+            default: look
+            description: The most that anybody may do who comes from there.
+          users:
+            type: list
+            elements: str
+            description: The only users who may come from there. The default is all.
       manager_port:
         type: int
         default: 443

@@ -5,6 +5,7 @@ What an open address shows must come through `scope`, and what it changes throug
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 from typing import Annotated
 
@@ -17,6 +18,9 @@ from cairn.server.access.guard import PUBLIC, check_intent
 from cairn.server.access.scope import check_vm
 
 CLOSED = "Only users of the whole cluster may see this. You see your own VMs."
+# What would outlast the trust or reach a third cluster, for those who come through another manager.
+NOT_FOR_VISITORS = re.compile(r"\w+ (/api/v1)?/(clusters|grafana|logout|me|tokens|trusts|users/me/.*)(/.*)?")
+ONLY_DIRECTLY = "This can't be done through another manager. Log in to this cluster's own."
 
 # The first value in these addresses names VMs or a group, which must be the tenant's. A part is called by its name.
 OF_OWN_VMS = {
@@ -92,6 +96,13 @@ FOR_EVERYBODY = {
     "GET /runs/{identity}",
     "POST /runs/{identity}/stop",
     *(f"PART {name}" for name in ("buttons", "change", "events", "job", "jobs", "mistakes")),
+    # All clusters. Each other one decides for itself.
+    "GET /api/v1/clusters",
+    "GET /api/v1/search",
+    "GET /clusters",
+    "GET /clusters/vms",
+    *(f"{way} /clusters/{{cluster}}/{{path:path}}" for way in ("GET", "POST", "PUT", "PATCH", "DELETE", "SOCKET")),
+    *(f"PART {name}" for name in ("clusters", "everywhere")),
     # The user's own account
     "GET /api/v1/tokens",
     "POST /api/v1/tokens",
@@ -118,6 +129,8 @@ FOR_EVERYBODY = {
 
 def admit(user: User, address: str, values: Iterable[object]) -> None:
     """Refuse a tenant an address, such as "GET /vms/{name}", with the values in it."""
+    if user.via and NOT_FOR_VISITORS.fullmatch(address):
+        raise Forbidden(ONLY_DIRECTLY)
     if user.vms is None or address in FOR_EVERYBODY:
         return
     if address not in OF_OWN_VMS:

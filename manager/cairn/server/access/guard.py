@@ -13,12 +13,15 @@ from fastapi.requests import HTTPConnection
 from cairn.errors import Forbidden, NotLoggedIn
 from cairn.models import Role, User
 from cairn.server.manager import Parts
+from cairn.server.peers.addresses import prefix_of
+from cairn.server.peers.glance import ROUTE
 from cairn.server.people.person import Person
 from cairn.server.people.sessions import fingerprint
+from cairn.server.people.visit import visit_in
 
 COOKIE = "__Host-cairn"
-# All other paths need a login. The metrics are only for programs on this machine.
-PUBLIC = ("/login", "/api/v1/login", "/metrics")
+# All other paths need a login. The metrics are only for programs on this machine, and ROUTE for other managers.
+PUBLIC = ("/login", "/api/v1/login", "/metrics", ROUTE)
 HARMLESS = ("GET", "HEAD", "OPTIONS")
 
 
@@ -32,6 +35,8 @@ def identify(connection: HTTPConnection, parts: Parts) -> None:
     user = parts.users.token(token) if token else None
     # Not `connection.url`, of which the header "Host" is a part.
     if not user and not connection.scope["path"].startswith(PUBLIC):
+        if visit := visit_in(token):
+            parts.users.visitor(visit)  # It says why not.
         raise NotLoggedIn("The token is not valid any more. Log in again." if token else "Log in first.")
     connection.state.user = user
     connection.state.secret = token
@@ -45,14 +50,19 @@ async def check_intent(connection: HTTPConnection, _other: Annotated[None, Depen
         return
     given = connection.headers.get("x-csrf-token")
     if given is None and "form" in connection.headers.get("content-type", ""):
+        if prefix_of(connection.scope["path"]):
+            await connection.body()  # It is passed on afterwards.
         given = str((await connection.form()).get("csrf_token", ""))
     if not hmac.compare_digest(given or "", csrf_token(connection)):
         raise Forbidden("This page is too old, or another site sent the request. Load the page again.")
 
 
 def csrf_token(connection: HTTPConnection) -> str:
-    """Return what a page must send with every change: header X-CSRF-Token or form field `csrf_token`."""
-    return fingerprint(f"csrf {connection.state.secret}")
+    """Return what a page must send with every change: header X-CSRF-Token or form field `csrf_token`.
+
+    The pages of another cluster have one that only counts for that cluster.
+    """
+    return fingerprint(f"csrf{prefix_of(connection.scope['path'])} {connection.state.secret}")
 
 
 def current_user(connection: HTTPConnection) -> User:

@@ -25,6 +25,15 @@ HEADERS = {
 }
 
 
+def confined(prefix: str) -> str:
+    """Return the policy for a page of another cluster: it sends nothing to an address outside of its prefix.
+
+    Both policies must allow a request. The first names this server, which a source with a path can't do for IPv6.
+    """
+    below = " ".join(f"{scheme}://*:*{prefix}/" for scheme in ("http", "https", "ws", "wss"))
+    return f"{HEADERS['Content-Security-Policy']}, connect-src {below}; form-action {below}"
+
+
 class SecureHeaders:
     """Add the headers to every answer. A page may set its own first."""
 

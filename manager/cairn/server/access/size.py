@@ -9,6 +9,7 @@ from starlette.exceptions import HTTPException
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from cairn.limits import REQUEST_BYTES, TOO_DEEP, flaw
+from cairn.server.peers.addresses import without_prefix
 
 
 def flaw_in(body: bytearray) -> str:
@@ -24,7 +25,7 @@ def flaw_in(body: bytearray) -> str:
 def is_upload(scope: Scope) -> bool:
     """Whether a request goes to the route that writes it to disk as it comes. A form would be read before that."""
     form = "form" in Headers(scope=scope).get("content-type", "")
-    return (scope["method"], scope["path"]) == ("POST", "/api/v1/uploads") and not form
+    return (scope["method"], without_prefix(scope["path"])) == ("POST", "/api/v1/uploads") and not form
 
 
 class SmallRequests:

@@ -5,7 +5,20 @@ from __future__ import annotations
 from fastapi import APIRouter
 
 from cairn.models import Problems
-from cairn.server.api import alerts, guests, inventory, live, networks, nodes, people, quotas, runs, shells, streams
+from cairn.server.api import (
+    alerts,
+    clusters,
+    guests,
+    inventory,
+    live,
+    networks,
+    nodes,
+    people,
+    quotas,
+    runs,
+    shells,
+    streams,
+)
 
 ERRORS = {
     400: "This is not JSON",
@@ -21,5 +34,5 @@ ERRORS = {
 router = APIRouter(
     prefix="/api/v1", responses={status: {"model": Problems, "description": text} for status, text in ERRORS.items()}
 )
-for part in (live, nodes, shells, alerts, inventory, guests, networks, quotas, runs, streams, people):
+for part in (live, nodes, shells, alerts, inventory, guests, networks, quotas, runs, streams, people, clusters):
     router.include_router(part.router)

@@ -98,7 +98,7 @@ class Changes:
         if not record.merged:
             raise Conflict(f"{record.title}: this was never applied; discard it instead.")
         if record.users:  # It could bring back a password that has leaked, or lock everybody out.
-            raise Conflict(f"{record.title}: this can't be reverted; change the user again.")
+            raise Conflict(f"{record.title}: this can't be reverted; change the user or the cluster again.")
         run = self._run(record.run)
         begun = not run or run.state != RunState.CANCELED or bool(run.steps)
         return self._show(self._check(self.drafts.revert(record, user, empty_disks=empty_disks, begun=begun), user))
@@ -147,8 +147,8 @@ class Changes:
                 raise Conflict(f"{record.title}: the inventory has it already; revert it instead.")
             self.history.save(record.model_copy(update={"discarded": True}))
 
-    def establish_users(self, draft: Draft, title: str, user: User) -> None:
-        """Commit other users to the main branch, and start the run that brings the manager's own files up to date."""
+    def establish_users(self, draft: Draft, title: str, user: User, *, needs_run: bool = True) -> None:
+        """Commit other users or clusters to the main branch. A run brings the manager's file of users up to date."""
         base, commit = draft.before.commit, self.inventory.write(draft, title, user)
         record = Record(id=commit[:12], title=title, author=user.name, at=datetime.now(UTC), commit=commit)
         record.base, record.diff = base, self.inventory.diff(base, commit)
@@ -160,9 +160,10 @@ class Changes:
         except Overtaken:
             self.discard(record.id)
             raise
-        self.history.save(record.model_copy(update={"merged": True}))
-        with suppress(Refused):  # The history offers to apply it.
-            self.apply(record.id, user)
+        self.history.save(record.model_copy(update={"merged": True, "applied": not needs_run}))
+        if needs_run:
+            with suppress(Refused):  # The history offers to apply it.
+                self.apply(record.id, user)
 
     # -- start and stop
 

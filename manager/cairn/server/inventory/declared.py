@@ -44,6 +44,8 @@ class Declared:
     specs: Mapping[str, Any] = field(repr=False)
     # The only secrets here: manager_users with its hashes, which nobody may be shown. None if it can't be read.
     users: list[dict[str, Any]] | None = field(default=None, repr=False)
+    clusters: list[dict[str, Any]] | None = field(default=None, repr=False)  # manager_clusters, likewise
+    trusts: list[dict[str, Any]] | None = field(default=None, repr=False)  # manager_trusts
     manager_groups: list[str] = field(default_factory=list, repr=False)
     shown: Callable[[dict[str, Any]], dict[str, Any]] = field(default=dict, repr=False)  # of a group's variables
     outline: Outline | None = field(default=None, repr=False)  # None if each change needs the whole inventory
@@ -241,6 +243,10 @@ def understand(
             if name in hosts
         }
 
+    def of_manager(name: str, default: Any) -> Any:
+        wrong = any(f"manager_{name}" in one.text for one in findings)
+        return None if wrong else answer.get("manager", {}).get(name, default)
+
     return Declared(
         commit=commit,
         vms={name: implied(values, hosts[name]) for name, values in complete("vms", vm=True).items()},
@@ -251,6 +257,8 @@ def understand(
         given={name: set(host["values"]) for name, host in answer["hosts"].items()},
         order={name: host["groups"] for name, host in answer["hosts"].items()},
         specs=specs,
-        users=None if any("manager_users" in one.text for one in findings) else answer.get("manager", {}).get("users"),
+        users=of_manager("users", None),
+        clusters=of_manager("clusters", []),
+        trusts=of_manager("trusts", []),
         manager_groups=answer.get("manager", {}).get("groups", []),
     )

@@ -1,4 +1,4 @@
-"""Writes `manager_users`. The lines of other users stay as they are, with their templates and encrypted values."""
+"""Writes `manager_users`, or another list of the manager. Other entries keep their templates and encrypted values."""
 
 from __future__ import annotations
 
@@ -11,30 +11,29 @@ from cairn.server.inventory.declared import Declared
 from cairn.server.inventory.files.edits import Editor
 from cairn.server.inventory.files.steps import Step, patch
 
-VARIABLE = "manager_users"
 Entries = list[dict[str, Any]]
 
 
-def written(declared: Declared, old: Entries, new: Entries) -> dict[str, str | None]:
-    """Return the new text of the file with the users. `old` is what it means now; one user differs in `new`."""
+def written(declared: Declared, old: Entries, new: Entries, variable: str = "manager_users") -> dict[str, str | None]:
+    """Return the new text of the file with the list. `old` is what it means now; one entry differs in `new`."""
     editor, managers = Editor(declared), declared.groups.get("manager")
     if not managers:
-        raise Refused("The inventory has no group manager, whose variable the users are.")
-    place, line = declared.layout.settings(managers[0], declared.manager_groups).get(VARIABLE, (None, 0))
+        raise Refused(f"The inventory has no group manager, whose variable {variable} is.")
+    place, line = declared.layout.settings(managers[0], declared.manager_groups).get(variable, (None, 0))
     if not old:
         place = place or editor.home("manager")
-        steps = [Step("put", (*place.path, VARIABLE), new, block=True)]
+        steps = [Step("put", (*place.path, variable), new, block=True)]
     elif place and (document := declared.layout.document(place.file)):
-        key, node = document.pair((*place.path, VARIABLE)) or (None, None)
+        key, node = document.pair((*place.path, variable)) or (None, None)
         # Any other form would have to be rewritten, which would turn encrypted values into plain text.
         if not (
             isinstance(node, yaml.SequenceNode)
             and not document.is_alias(key, node)
             and [type(one) for one in node.value] == [yaml.MappingNode] * len(old)
         ):
-            raise Refused(f"{place.file}, line {line}: {VARIABLE} is not written out as a list; change it there.")
-        steps = list(patch(document, (*place.path, VARIABLE), old, new))
+            raise Refused(f"{place.file}, line {line}: {variable} is not written out as a list; change it there.")
+        steps = list(patch(document, (*place.path, variable), old, new))
     else:
-        raise Refused(f"{VARIABLE} is set in an encrypted or generated part of the inventory; change it there.")
-    editor.change(place, VARIABLE, "manager", steps)
+        raise Refused(f"{variable} is set in an encrypted or generated part of the inventory; change it there.")
+    editor.change(place, variable, "manager", steps)
     return {place.file: editor.write(place.file)}

@@ -218,10 +218,11 @@ def answer(question: Mapping[str, Any], root: Path, specs: DataLoader) -> dict[s
 
 
 def of_manager(found: InventoryManager, managers: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the manager's groups and users. Logins need the hashes, also those that are encrypted."""
+    """Return the manager's groups, users and clusters. Logins need the hashes, also those that are encrypted."""
     for name, host in managers.items():
-        users = without_unset(schema_of("manager_users").spec("manager_users"), host.get("manager_users") or [])
-        return {"groups": order(found, name), "users": for_json(users)}
+        lists = {one: f"manager_{one}" for one in ("users", "clusters", "trusts")}
+        values = {one: without_unset(schema_of(key).spec(key), host.get(key) or []) for one, key in lists.items()}
+        return {"groups": order(found, name), **for_json(values)}
     return {}
 
 

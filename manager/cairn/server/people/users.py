@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import hmac
 import re
+from contextlib import suppress
 from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING
 
 from cairn.errors import Forbidden, NotLoggedIn, Refused
-from cairn.models import Problem, Program, Role, User
+from cairn.models import Problem, Program, Role, Trust, User
 from cairn.server.inventory.quotas import only_for
 from cairn.server.people.attempts import Attempts
 from cairn.server.people.directory import Directory
@@ -18,6 +19,8 @@ from cairn.server.people.person import RANK, People, Person
 from cairn.server.people.roster import Roster
 from cairn.server.people.sessions import Session, Sessions, fingerprint
 from cairn.server.people.tenant import Tenancy, Tenant
+from cairn.server.people.visit import Visit, trust_for, trusts, visit_in
+from cairn.words import VIA
 
 if TYPE_CHECKING:
     from cairn.server.cluster import Cluster
@@ -148,7 +151,10 @@ class Users:
             raise Forbidden("A token with a role of its own can't change your account or end your other logins.")
 
     def token(self, text: str) -> User | None:
-        """Return whose session or declared token this is."""
+        """Return whose session or declared token this is, or for whom another manager asks."""
+        if visit := visit_in(text):
+            with suppress(Forbidden):
+                return self.visitor(visit)
         if session := self.sessions.find(text):
             user = self._user(session.person or self.person(session.name)) if self._holds(session) else None
             if user and session.role:
@@ -160,11 +166,39 @@ class Users:
                 return self._user(person)
         return None
 
+    def visit(self, user: User, secret: str) -> Visit:
+        """Return what to tell another cluster about a user who is logged in here."""
+        session = self.sessions.find(secret)
+        role = session.role if session and session.role else Role.CHANGE
+        return Visit.model_construct(name=user.name, role=role, factor=self.factors.has(user.name))
+
+    def visitor(self, visit: Visit) -> User:
+        """Return for whom another manager asks, with no more rights than they and its trust have here."""
+        trust = trust_for(self._inventory, visit)
+        user = self._through(trust, visit.name)
+        if not user:
+            raise Forbidden(f"This cluster has no user {visit.name} who may come from {trust.name}.")
+        if self.factors.has(visit.name) and not visit.factor:
+            raise Forbidden(f"You have a second factor in this cluster; set one up in {trust.name}, too.")
+        user.role = min(user.role, visit.role, key=RANK.index)
+        return user
+
+    def _through(self, trust: Trust, name: str) -> User | None:
+        """Return a declared user as one who comes through a trust. All that records a name then records that, too."""
+        user = self._user(self.person(name)) if trust.includes(name) else None
+        if user:
+            user.name, user.via = f"{name}{VIA}{trust.name}", trust.name
+            user.role = min(user.role, trust.role, key=RANK.index)
+        return user
+
     def named(self, name: str) -> User | None:
         """Return a user who isn't here now, for work that starts later.
 
         One of the directory or the provider has the rights of their newest login, until that would have expired.
         """
+        person, via, cluster = name.partition(VIA)
+        if via and not self.sessions.of(name):
+            return next((self._through(one, person) for one in trusts(self._inventory) if one.name == cluster), None)
         sessions = sorted(self._valid(name).values(), key=lambda one: one.end or one.created, reverse=True)
         return self._user(self.person(name) or next((session.person for session in sessions if session.person), None))
 

@@ -30,7 +30,7 @@ from cairn.server.runs.turns import obstacle
 from cairn.server.runs.upkeep import Upkeep
 from cairn.server.settings import Settings
 from cairn.server.texts import hide_logins, without_logins
-from cairn.words import matches
+from cairn.words import is_by, matches
 
 if TYPE_CHECKING:
     from cairn.server.inventory import Inventory
@@ -149,7 +149,7 @@ class Runs(Background):
     def list(self, text: str = "", who: str = "", limit: int = 100) -> list[Run]:
         """Return the latest runs, the last one first: those of a user, and with a text in their title."""
         found = (self.get(name) for name in self._past.names())
-        return list(islice((run for run in found if who in ("", run.author) and matches(text, run.title)), limit))
+        return list(islice((run for run in found if is_by(run.author, who) and matches(text, run.title)), limit))
 
     def output(self, identity: str) -> str:
         """Return what ansible-playbook has printed."""

@@ -45,6 +45,7 @@ class Part:
     every: float  # seconds for which it needn't be rendered again
     template: str
     minor: bool = False  # if its object is gone, another part of the page says so
+    personal: bool = False  # it differs between users with the same role
 
     def render(self, view: View, path: list[str], query: dict[str, str]) -> str:
         """Return the part as HTML."""
@@ -60,13 +61,13 @@ PARTS: dict[str, Part] = {}
 
 
 def part(
-    name: str, every: float = 0, template: str = "", *, minor: bool = False
+    name: str, every: float = 0, template: str = "", *, minor: bool = False, personal: bool = False
 ) -> Callable[[Callable[..., dict[str, Any]]], Callable[..., dict[str, Any]]]:
     """Make a function fill in the part `name`."""
 
     def register(fill: Callable[..., dict[str, Any]]) -> Callable[..., dict[str, Any]]:
         folder = fill.__module__.rpartition(".")[2]
-        PARTS[name] = Part(name, fill, every, template or f"{folder}/{name}", minor)
+        PARTS[name] = Part(name, fill, every, template or f"{folder}/{name}", minor, personal)
         return fill
 
     return register
@@ -127,7 +128,7 @@ class News:
     async def render(self, view: View, address: str) -> str:
         """Return a part as HTML, from the last one who needed the same."""
         found, path, query = find(address)
-        who = None if view.whole else view.user.model_dump_json()
+        who = None if view.whole and not found.personal else view.user.model_dump_json()
         key = address, view.user.role, who, view.request.cookies.get("zone")
         async with self.rendering:
             now, began = self.version, time.monotonic()  # News that come while it is rendered are for the next time.
@@ -141,11 +142,11 @@ class News:
 
 @asynccontextmanager
 async def follow(app: FastAPI) -> AsyncIterator[None]:
-    """Follow the cluster and the runs while the application works."""
+    """Follow the clusters and the runs while the application works."""
     parts: Manager = app.state.manager
     news = app.state.news = News()
     # Pages that are open ask for the state themselves; without any, nobody is watching.
-    sources = partial(parts.cluster.updates, watching=False), parts.runs.updates
+    sources = partial(parts.cluster.updates, watching=False), parts.runs.updates, parts.peers.updates
     tasks = [asyncio.create_task(news.follow(source)) for source in sources]
     yield
     for task in tasks:

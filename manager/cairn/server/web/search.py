@@ -15,7 +15,7 @@ from cairn.server.access.scope import incidents_for
 from cairn.server.web.entry import FILTERS, UNDECIDED, Entry
 from cairn.server.web.happening import AUTHOR, FILTER, Happening
 from cairn.server.web.shell_entry import SHELLS, ShellEntry
-from cairn.words import matches
+from cairn.words import is_by, matches
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -67,7 +67,7 @@ def shells(parts: Manager, user: User, search: Search) -> Iterator[Entry]:
     for shell in parts.shells.all[: LATEST if search == EVERYTHING else ALL]:
         entry = ShellEntry(None, None, shell)
         early = not search.before or entry.at < search.before
-        if early and search.who in ("", entry.author) and matches(search.text, entry.title, entry.result):
+        if early and is_by(entry.author, search.who) and matches(search.text, entry.title, entry.result):
             yield entry
 
 
@@ -80,7 +80,7 @@ def deeds(parts: Manager, user: User, search: Search) -> Iterator[Entry]:
     found += [
         Entry(change, by_id.get(change.run))
         for change in changes_for(user, parts, limit=most)
-        if change.state != ChangeState.DISCARDED and search.who in ("", change.author)
+        if change.state != ChangeState.DISCARDED and is_by(change.author, search.who)
         if matches(search.text, change.title, change.commit)
     ]
     states = FILTERS.get(search.result)

@@ -23,6 +23,8 @@ from cairn.server.access import CurrentUser, check_role, csrf_token, declared_fo
 from cairn.server.access.rights import TENANTS
 from cairn.server.inventory import Declared
 from cairn.server.manager import Manager, Parts
+from cairn.server.overview import Overview
+from cairn.server.peers.addresses import below
 from cairn.server.web import diffs
 from cairn.server.web.entry import Entry
 from cairn.server.web.fields import label
@@ -88,6 +90,15 @@ class View:
     def history(self) -> list[Entry]:
         """The latest lines of the history, the last one first."""
         return list(entries(self.parts, self.user))
+
+    @cached_property
+    def overview(self) -> Overview:
+        """All clusters that the user may see."""
+        return Overview(self.parts, self.user, self.request.state.secret)
+
+    def within(self, cluster: str, path: str) -> str:
+        """Return the address of a page of one of them."""
+        return below(self.overview.peer(cluster).prefix if cluster in self.overview.peers else "", path)
 
     @property
     def creates(self) -> bool:
@@ -163,6 +174,8 @@ class View:
         """The main pages that the user may see."""
         if not self.whole:
             return [place for place in PLACES if place[1] in ("/vms", "/history")]
+        if self.user.via:  # Their account, which has the link to the users, is in the other cluster.
+            return [*PLACES, ("Users", "/users")] if self.may(Role.CHANGE) else PLACES
         return [*PLACES, ("Grafana", "/grafana")] if self.parts.settings.grafana_port else PLACES
 
     def render(self, template: str, **context: Any) -> str:

@@ -17,6 +17,7 @@ from cairn.server.inventory import Inventory
 from cairn.server.inventory.first import adopt
 from cairn.server.inventory.reader import Reader
 from cairn.server.manager import Manager
+from cairn.server.peers import Peers
 from cairn.server.people import Users
 from cairn.server.people.person import DeclaredToken, People, Person
 from cairn.server.people.sessions import fingerprint
@@ -56,14 +57,20 @@ def demo_inventory(home: Path, files: Path = INVENTORY) -> Inventory:
     return Inventory(settings)
 
 
+def unreachable(_request: httpx.Request) -> httpx.Response:
+    """Answer as a server that isn't there."""
+    raise httpx.ConnectError("The demo has no network.")
+
+
 def assemble(inventory: Inventory, runs: Any, cluster: Any) -> Manager:
     """Return a manager in which only runs and cluster are played."""
     settings = inventory.settings
     users, newcomers = Users(settings, inventory, cluster), DemoNewcomers(settings, inventory, cluster)
     # Whatever URL a test makes up, the demo asks no server.
     uploads = Uploads(settings, httpx.MockTransport(lambda _request: httpx.Response(404)))
-    changes, shells = Changes(inventory, runs), Shells(settings)
-    return Manager(settings, runs.catalogue, inventory, runs, changes, cluster, users, newcomers, uploads, shells)
+    peers = Peers(inventory, lambda _verify: httpx.MockTransport(unreachable))
+    others = users, newcomers, uploads, Shells(settings), peers
+    return Manager(settings, runs.catalogue, inventory, runs, Changes(inventory, runs), cluster, *others)
 
 
 def demo_manager(home: Path, reader: Reader | None = None) -> Manager:

@@ -7,18 +7,26 @@ import inspect
 import json
 import re
 from collections.abc import AsyncIterator, Callable, Iterator
+from html import unescape
+from pathlib import Path
 from typing import Any
 
 import pytest
 from cairn.models import Effect, Problem, RunState, Step
-from cairn.server.access.gate import CLOSED, FOR_EVERYBODY, OF_OWN_VMS
+from cairn.server.access.gate import CLOSED, FOR_EVERYBODY, NOT_FOR_VISITORS, OF_OWN_VMS, ONLY_DIRECTLY
 from cairn.server.access.guard import PUBLIC
+from cairn.server.app import create_app
+from cairn.server.inventory.reader import Reader
+from cairn.server.peers.link import network
+from cairn.server.people.person import People
 from cairn.server.web import live
 from fastapi.routing import APIRoute, APIWebSocketRoute
 from fastapi.testclient import TestClient
 from sse_starlette.sse import AppStatus
 from starlette.testclient import WebSocketDenialResponse
 
+from ..demo.manager import USERS, demo_manager
+from ..demo.served import serve
 from .conftest import Site
 
 LOGIN = re.compile("licensee|Sesame7|Ticket7")
@@ -28,7 +36,7 @@ FOREIGN = re.compile(
 )
 # These lead to the parts, or never end; see test_the_streams.
 STREAMS = {"GET /live", "GET /api/v1/events", "GET /parts/{address:path}"}
-OPEN = FOR_EVERYBODY | OF_OWN_VMS
+OPEN = {address for address in FOR_EVERYBODY | OF_OWN_VMS if "/clusters/{" not in address}
 FAILED = {
     "state": RunState.FAILED,
     "steps": [Step(title="Wait for db1", notes=["db1 moves"], effects=[Effect(text="web1: after db1", about="web1")])],
@@ -44,7 +52,8 @@ FAILED = {
 def addresses(site: Site) -> Iterator[tuple[str, str, Any]]:
     """Yield the name of each address in the gate, its path, and its route."""
     for route in site.app.routes:
-        if isinstance(route, APIRoute | APIWebSocketRoute) and not route.path.startswith(PUBLIC):
+        # What leads to other clusters is walked with all the others behind it.
+        if isinstance(route, APIRoute | APIWebSocketRoute) and not route.path.startswith((*PUBLIC, "/clusters/{")):
             yield from (
                 (f"{method} {route.path}", route.path, route) for method in getattr(route, "methods", ["SOCKET"])
             )
@@ -78,10 +87,11 @@ def ask(client: TestClient, address: str, path: str, route: Any, values: dict[st
     # An open address needs values that lead somewhere.
     is_open = address in OPEN
     path = re.sub(r"{(\w+)(:\w+)?}", lambda found: values[found[1]] if is_open else values.get(found[1], "x"), path)
+    prefix = client.base_url.path.rstrip("/")
     method, vm = address.split(maxsplit=1)[0], values["vm"]
     if method == "SOCKET":
         try:
-            with client.websocket_connect(f"wss://cairn{path}") as socket:
+            with client.websocket_connect(f"wss://cairn{prefix}{path}") as socket:
                 return 200, socket.receive_bytes().decode()
         except WebSocketDenialResponse as denial:
             return denial.status_code, denial.text
@@ -100,10 +110,10 @@ def ask(client: TestClient, address: str, path: str, route: Any, values: dict[st
 
 
 def walk(
-    site: Site, user: str, *about: str, only: Callable[[str], bool] = OPEN.__contains__
+    site: Site, user: str | TestClient, *about: str, only: Callable[[str], bool] = OPEN.__contains__
 ) -> dict[str, tuple[int, str]]:
     """Ask addresses about a VM, a group, a change and a run. What only looks comes first, and the logout last."""
-    client, found = site.user(user), {}
+    client, found = site.user(user) if isinstance(user, str) else user, {}
     for address, path, route in sorted(
         addresses(site), key=lambda one: (one[0].startswith(("POST", "DELETE")), "/logout" in one[0])
     ):
@@ -156,6 +166,52 @@ def test_a_strangers_vm_is_like_one_that_does_not_exist(site: Site, user: str) -
         if address in OPEN and not re.search("/(me|tokens)", address):  # These list the logins.
             assert (status, text) == answers[1][address], address
     assert (site.inventory.head(), len(site.parts.runs.list()), len(site.parts.changes.list())) == before
+
+
+@pytest.fixture
+def abroad(site: Site, tmp_path: Path, reader: Reader) -> Iterator[TestClient]:
+    """shop1 at another manager, which shows the site as west. There, shop1 may do everything."""
+    (tmp_path / "east").mkdir()
+    parts = demo_manager(tmp_path / "east", reader)
+    parts.settings.users.write_text(
+        People(users=[USERS[0], USERS[3].model_copy(update={"vms": None})]).model_dump_json()
+    )
+    parts.cluster.now.vms, app = [], create_app(parts.settings, parts)
+    with serve(site.parts, site.app, works=False) as west, TestClient(app, "https://cairn") as client:
+        client.headers["Authorization"] = f"Bearer {parts.users.start(parts.users.person('shop1'), 'test')}"
+        client.follow_redirects = False
+        address = {"url": west.url, "fingerprint": west.fingerprint}
+        parts.peers.transports = network
+        trust = {"name": "east", "role": "change", **client.put("/api/v1/clusters/west", json=address).json()}
+        site.post(site.user("ops1"), "trusts", 201, trust)
+        client.portal.call(parts.peers.all["west"].look)
+        client.base_url = "https://cairn/clusters/west"
+        yield client
+
+
+def test_a_stranger_is_a_stranger_through_another_manager_too(site: Site, abroad: TestClient) -> None:
+    change, run = fail(site, "erp1")
+    before = site.inventory.head(), len(site.parts.runs.list()), len(site.parts.changes.list())
+    asked = re.compile(rf"erp1|{change}|{run}")
+    answers = walk(site, abroad, "erp1", "office", change, run, only=bool)
+    assert len(answers) > 180
+    assert found_in({key: (status, asked.sub("X", text)) for key, (status, text) in answers.items()}, FOREIGN) == {}
+    for address, (status, text) in answers.items():
+        if NOT_FOR_VISITORS.fullmatch(address):
+            assert (status, ONLY_DIRECTLY in unescape(text)) == (403, True), address
+        elif address in OF_OWN_VMS:
+            assert status == 404, address
+        elif address not in FOR_EVERYBODY:
+            assert (status, CLOSED in text) == (403, True), address
+    assert "web1" in answers["GET /vms"][1]
+    assert (site.inventory.head(), len(site.parts.runs.list()), len(site.parts.changes.list())) == before
+    abroad.portal.call(abroad.app.state.manager.peers.all["west"].look)
+    at_home = ("clusters", "clusters/vms", "search?text=1", "api/v1/clusters", "api/v1/search")
+    lists = [abroad.get(f"https://cairn/{path}").text for path in at_home]
+    # The search also finds the home cluster's own history.
+    lists[2] = lists[2].partition("<h2>History")[0]
+    assert ["web1" in text for text in lists] == [False, True, True, False, True]
+    assert FOREIGN.findall("".join(lists)) == []
 
 
 def test_a_tenants_own_vm_shows_nothing_of_others(site: Site) -> None:

@@ -6,12 +6,14 @@ import json
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
+from functools import cached_property
 from typing import Any, TypeVar
 
 from ansible_collections.cairn.hci.plugins.module_utils.health.backups import backup_record, moment
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD
 from pydantic import ValidationError
 
-from cairn.models import Backup, Saved, Snapshot
+from cairn.models import Backup, Mirror, Saved, Snapshot
 
 # What backups and clones are based on is no state that somebody wanted to keep.
 INTERNAL = ("backup", "clone")
@@ -26,6 +28,7 @@ class Archive:
     # By image, each with its VM. Only first disks have any.
     snapshots: Mapping[str, list[tuple[str, Snapshot]]] = field(default_factory=dict)
     copies: Mapping[str, str] = field(default_factory=dict)  # images that another cluster has copied here -> its name
+    mirrors: Mapping[str, dict[str, Any]] = field(default_factory=dict)  # the records of mirrored VMs, on both sides
     records: Mapping[str, dict[str, Any]] = field(default_factory=dict)  # of backups, by VM
     details: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)  # id, size and parent, by image
     trash: Sequence[Mapping[str, Any]] = ()  # as rbd_trash_info returns it, each with its parent
@@ -45,7 +48,8 @@ class Archive:
             disks = frozenset(news["disks"])
             there = {image: known for image, known in found.snapshots.items() if image in disks}
             details = {image: known for image, known in found.details.items() if image in disks}
-            found = replace(found, disks=disks, snapshots=there, details=details)
+            copies = {image: site for image, site in found.copies.items() if image in disks}
+            found = replace(found, disks=disks, snapshots=there, details=details, copies=copies)
         if "details" in news:
             found = replace(found, details={**found.details, **news["details"]})
         if "trash" in news:
@@ -57,9 +61,9 @@ class Archive:
             copies = {image: site_of(text) for image, text in news["copies"].items()}
             found = replace(found, copies={**found.copies, **copies})
         if "backups" in news:
-            kept = {name: one for name, one in found.records.items() if name not in news["backups"]}
-            new = {name: backup_record(text) for name, text in news["backups"].items() if text is not None}
-            found = replace(found, records={**kept, **new})
+            found = replace(found, records=renewed(found.records, news["backups"]))
+        if "mirrors" in news:
+            found = replace(found, mirrors=renewed(found.mirrors, news["mirrors"]))
         return found
 
     def of(self, vm: str) -> Saved:
@@ -83,11 +87,29 @@ class Archive:
 
     def elsewhere(self, vm: str) -> str:
         """Return the other cluster that a VM belongs to, if it does."""
-        return next((site for image, site in self.copies.items() if site and owner(image) == vm), "")
+        return self.copied.get(vm, "")
+
+    @cached_property
+    def copied(self) -> dict[str, str]:
+        """The VMs that another cluster has copied here, each with that cluster."""
+        return {owner(image.removesuffix(HELD)): site for image, site in self.copies.items() if site and owner(image)}
+
+    def mirror(self, vm: str, *, declared: bool) -> Mirror | None:
+        """Return how old the copy of a VM is; None if it is neither `declared` as mirrored nor known to be."""
+        if not (declared or vm in self.mirrors or vm in self.copied):
+            return None
+        record = self.mirrors.get(vm, {})
+        return Mirror(at=moment(record.get("at")), due=moment(record.get("due")))
 
     def has(self, vm: str) -> bool:
         """Whether there are disks or backups of a VM with this name."""
         return vm in self.records or any(owner(image) == vm for image in self.stored or ())
+
+
+def renewed(known: Mapping[str, dict[str, Any]], news: Mapping[str, str | None]) -> dict[str, dict[str, Any]]:
+    """Return the records of VMs after some have changed. None is one that is gone."""
+    kept = {name: one for name, one in known.items() if name not in news}
+    return kept | {name: backup_record(text) for name, text in news.items() if text is not None}
 
 
 def owner(image: str) -> str:

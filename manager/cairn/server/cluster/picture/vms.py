@@ -48,7 +48,7 @@ class Vms:
 
     def __iter__(self) -> Iterator[Vm]:
         """Yield all VMs, without those that only run while a backup is tested."""
-        for name in sorted({*self.known.vms, *self.domains, *self.resources}):
+        for name in sorted({*self.known.vms, *self.domains, *self.resources, *self.known.saved.copied}):
             if not name.startswith(PROOF):
                 yield self.vm(name)
 
@@ -79,6 +79,7 @@ class Vms:
                 "waits": later,
                 "backup": self.known.saved.last(name),
                 "elsewhere": self.known.saved.elsewhere(name),
+                "mirror": self.known.saved.mirror(name, declared=bool(settings and settings.get("vm_mirror"))),
             }
         )
 

@@ -26,12 +26,17 @@ def search(view: Look, text: str = "") -> Response:
         return RedirectResponse(f"/vms/{name}", 303)
     if name and name in {node.name for node in nodes}:
         return RedirectResponse(f"/nodes/{name}", 303)
+    others = view.overview.other_vms(text) if name else []
+    if len(same := [vm for vm in others if vm.name == name]) == 1:
+        return RedirectResponse(view.within(same[0].cluster, f"/vms/{name}"), 303)
     busy = under_way(view)
     found = [vm for vm in vms if name and matches(text, vm.name, vm.address)]
     context = {
         "text": text,
         "vms": [(vm, *status(view, vm, busy)) for vm in found[:MOST]],
         "more": len(found) - MOST,
+        "others": others[:MOST],
+        "more_others": len(others) - MOST,
         "nodes": [node for node in nodes if name and matches(text, node.name, node.address)],
         "entries": list(islice(entries(view.parts, view.user, Search(text=text)), MOST)) if name else [],
     }

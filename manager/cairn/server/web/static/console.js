@@ -1,4 +1,5 @@
 // Live parts, the drawer and the keyboard. The pages also work without this, except that they stand still.
+import { prefix } from "./cluster.js";
 import "./zone.js";
 
 const $ = (selector, from = document) => from.querySelector(selector);
@@ -16,7 +17,7 @@ function follow() {
   if (stream && query === followed) return;
   leave();
   followed = query;
-  stream = new EventSource(`/live?${query}`);
+  stream = new EventSource(`${prefix}/live?${query}`);
   stream.onmessage = ({ data }) => { online(); Object.entries(JSON.parse(data)).forEach(replace); };
   stream.onerror = lost;
   alarm = setTimeout(lost, SILENCE);
@@ -45,7 +46,7 @@ function lost() {
 
 async function retry() {
   // An ended session can't be resumed: the page then shows the login.
-  const answer = await fetch("/parts/clock", { redirect: "manual" }).catch(() => undefined);
+  const answer = await fetch(`${prefix}/parts/clock`, { redirect: "manual" }).catch(() => undefined);
   if (answer?.type === "opaqueredirect") location.reload();
   else if (answer?.ok) follow();
   else alarm = setTimeout(retry, 2000);
@@ -106,7 +107,7 @@ function opened(address) {
   const state = { drawer: true };
   if (history.state?.drawer) history.replaceState(state, "", address);
   else history.pushState(state, "", address);
-  $$("header.bar, main").forEach((each) => { each.inert = true; });
+  $$(".switch, header.bar, main").forEach((each) => { each.inert = true; });
   ($("#drawer [autofocus]") || $("#drawer .drawer"))?.focus();
   selectSize();
 }
@@ -126,7 +127,7 @@ function close(event) {
 addEventListener("popstate", () => {
   if (!$("#drawer").childElementCount) return location.reload();
   $("#drawer").replaceChildren();
-  $$("header.bar, main").forEach((each) => { each.inert = false; });
+  $$(".switch, header.bar, main").forEach((each) => { each.inert = false; });
   follow();
 });
 

@@ -1,4 +1,6 @@
 // Sends the chosen file to the API, as it is. The browser reads it from the disk while it sends.
+import { prefix } from "./cluster.js";
+
 const form = document.querySelector("#bring");
 const input = form?.querySelector("#file");
 const sending = form?.querySelector("#sending");
@@ -24,7 +26,7 @@ function end(problem) {
 
 function ask(method, address, body, then) {
   request = new XMLHttpRequest();
-  request.open(method, address);
+  request.open(method, prefix + address);
   request.responseType = "json";
   request.setRequestHeader("X-CSRF-Token", form.elements.csrf_token.value);
   request.setRequestHeader("Content-Type", "application/octet-stream");
@@ -48,7 +50,7 @@ input?.addEventListener("change", () => {
   ask("GET", `/api/v1/room?size=${file.size}`, null, () => {
     ask("POST", `/api/v1/uploads?name=${encodeURIComponent(file.name)}`, file, ({ id }) => {
       end("");
-      location.assign(`/uploads/${id}?purpose=${form.elements.purpose.value}`);
+      location.assign(`${prefix}/uploads/${id}?purpose=${form.elements.purpose.value}`);
     });
   });
 });

@@ -1,0 +1,127 @@
+"""cairn cluster ..."""
+
+from __future__ import annotations
+
+import re
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from typing import Annotated
+
+import typer
+from pydantic import ValidationError
+
+from cairn.cli import login
+from cairn.cli.command import Yes, command
+from cairn.cli.config import Config, connect
+from cairn.cli.show import say
+from cairn.cli.users import secret
+from cairn.client import Cairn, fingerprint_of
+from cairn.errors import Forbidden, Missing, Refused
+from cairn.models import CLUSTER_NAME, ClusterAddress, ClusterOverview, ListedVm, Reach, Role, Trust
+
+FIRST_ANSWER_SECONDS = 30
+app = typer.Typer(help="Other clusters that this manager shows, and those that it trusts.", no_args_is_help=True)
+Name = Annotated[str, typer.Argument(metavar="NAME")]
+KnownAs = Annotated[str, typer.Option("--as", help="What the other cluster and its history call this one.")]
+Most = Annotated[Role | None, typer.Option(help="The most that anybody may do through the trust; at first, look.")]
+Only = Annotated[list[str] | None, typer.Option("--user", help="Only this user may come; can be repeated.")]
+
+
+@command(app, "list")
+def list_clusters() -> list[ClusterOverview]:
+    """Show the health, room and problems of all clusters."""
+    return connect().clusters()
+
+
+@command(app, "vms")
+def vms(text: Annotated[list[str] | None, typer.Argument(metavar="WORD...")] = None) -> list[ListedVm]:
+    """List the VMs of all clusters, or those with some words in their name, address, node, cluster or groups."""
+    return connect().search(" ".join(text or []))
+
+
+@command(app, "add")
+def add(
+    name: Name, url: login.Url, *, known_as: KnownAs, role: Most = None, fingerprint: login.Fingerprint = ""
+) -> list[ClusterOverview]:
+    """Show another cluster here, and let it trust this manager. It asks for a login there with the role change."""
+    url, home = (url if "://" in url else f"https://{url}").rstrip("/"), connect()
+    _check(name, url, known_as)
+    home.trusts()  # Only an administrator gets these, and only from a manager that knows of other clusters.
+    authority = login.confirmed_authority(url, fingerprint)
+    address = ClusterAddress(url=url, fingerprint=fingerprint_of(authority), known_as=known_as)
+    user = typer.prompt(f"Name in {name}", default=home.me().name, err=True)
+    with _logged_in(Config(url=url, certificate=login.as_pem(authority)), name, user) as other:
+        old = _trusted(other, name).get(known_as)
+        if old and not typer.confirm(f"Replace {name}'s trust in {known_as}?", err=True):
+            raise Refused("Nothing was changed.")
+        new = Trust(name=known_as, hash=home.add_cluster(name, address).hash, users=old.users if old else None)
+        other.give_trust(new.model_copy(update={"role": role or (old or new).role}))
+    end = time.monotonic() + FIRST_ANSWER_SECONDS
+    while time.monotonic() < end and not any((one.name, one.reach) == (name, Reach.ANSWERS) for one in home.clusters()):
+        time.sleep(0.2)
+    return home.clusters()
+
+
+def _check(name: str, url: str, known_as: str) -> None:
+    for one in (name, known_as):
+        if not re.fullmatch(CLUSTER_NAME, one):
+            raise Refused(f"{one!r} can't be the name of a cluster; use up to 63 letters, digits and . _ -.")
+    try:
+        ClusterAddress(url=url, fingerprint="0" * 64)
+    except ValidationError:
+        raise Refused(f"{url} is not the address of a manager; write one such as https://192.0.2.10.") from None
+
+
+@contextmanager
+def _logged_in(config: Config, cluster: str, user: str) -> Iterator[Cairn]:
+    """Log in for this command only. The password goes from here to the other manager, and not through this one."""
+    with config.connect() as anybody:
+        config.token = login.log_in(anybody, user, secret(f"Password of {user} in {cluster}"))
+    with config.connect() as other:
+        try:
+            yield other
+        finally:
+            with suppress(Refused):
+                login.log_out(other)
+
+
+def _trusted(other: Cairn, cluster: str) -> dict[str, Trust]:
+    try:
+        return {one.name: one for one in other.trusts()}
+    except Missing:
+        raise Refused(f"The manager of {cluster} is older, and can't be used from another; upgrade it first.") from None
+    except Forbidden as error:
+        raise Forbidden(f"{cluster}: {error}") from None
+
+
+@command(app, "remove")
+def remove(name: Name, *, yes: Yes = False) -> None:
+    """Stop showing another cluster, and end its trust in this manager. Nothing happens to its VMs."""
+    if not yes and not typer.confirm(f"Stop showing {name}?", err=True):
+        raise Refused("Nothing was changed.")
+    if not connect().remove_cluster(name).trust_ended:
+        say(f"{name} has not ended its trust, but the secret is deleted. There, run: cairn cluster distrust NAME")
+
+
+@command(app, "trusts")
+def trusts() -> list[Trust]:
+    """List the clusters through whose managers people may use this one."""
+    return connect().trusts()
+
+
+@command(app, "limit")
+def limit(name: Name, *, role: Most = None, user: Only = None) -> list[Trust]:
+    """Change who may come through the manager of another cluster, and with which role. --user all lets all in."""
+    cairn = connect()
+    old = next((one for one in cairn.trusts() if one.name == name), None)
+    if not old:
+        raise Missing(f"This cluster doesn't trust {name}; see 'cairn cluster trusts'.")
+    users = None if user == ["all"] else user or old.users
+    return [cairn.give_trust(old.model_copy(update={"role": role or old.role, "users": users}))]
+
+
+@command(app, "distrust")
+def distrust(name: Name) -> None:
+    """Let nobody come through the manager of another cluster any more. That one isn't asked."""
+    connect().take_trust_back(name)

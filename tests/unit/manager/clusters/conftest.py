@@ -1,0 +1,59 @@
+"""Two managers with the demo's cluster: east shows west."""
+
+from __future__ import annotations
+
+import ssl
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack
+
+import httpx
+import pytest
+from cairn.server.access.guard import COOKIE
+from cairn.server.inventory.reader import Reader
+from cairn.server.peers import peer
+
+from ..demo.manager import demo_manager
+from ..demo.served import Served, join, serve
+
+Browse = Callable[..., httpx.Client]
+
+
+@pytest.fixture(scope="module")
+def start(tmp_path_factory: pytest.TempPathFactory, reader: Reader) -> Iterator[Callable[..., Served]]:
+    """Return a function that serves one more manager until the end of the file."""
+    with pytest.MonkeyPatch.context() as monkeypatch, ExitStack() as running:
+        monkeypatch.setattr(peer, "ASK_EVERY_SECONDS", 0.2)
+
+        def one(app: Callable[..., object] = lambda _parts: None) -> Served:
+            parts = demo_manager(tmp_path_factory.mktemp("manager"), reader)
+            return running.enter_context(serve(parts, app(parts)))
+
+        yield one
+
+
+@pytest.fixture(scope="module")
+def west(start: Callable[..., Served]) -> Served:
+    found = start()
+    found.parts.cluster.now.vms[3].name = "shipping1"
+    return found
+
+
+@pytest.fixture(scope="module")
+def east(start: Callable[..., Served], west: Served) -> Served:
+    found = start()
+    join(found, "west", west)
+    return found
+
+
+@pytest.fixture
+def browse(east: Served) -> Iterator[Browse]:
+    """Return a function that opens a browser in which a user is logged in to east."""
+    with ExitStack() as clients:
+
+        def log_in(name: str = "ops1") -> httpx.Client:
+            cookie = {COOKIE: east.parts.users.start(east.parts.users.person(name), "test")}
+            verify = ssl.create_default_context(cadata=east.authority)
+            verify.verify_flags &= ~ssl.VERIFY_X509_STRICT
+            return clients.enter_context(httpx.Client(base_url=east.url, cookies=cookie, verify=verify, timeout=120))
+
+        yield log_in
