@@ -36,7 +36,7 @@ NEWEST := build/newest
 CONSOLE := build/console
 VCENTER := build/vcenter/vcenter
 SUITES += test-vmware
-APART := backup balance boot failover growth manager move networks nfs planning repository restore scheduler storage vmware
+APART := backup balance boot clusters failover growth manager move networks nfs planning repository restore scheduler storage vmware
 INSTALLER_KEYS ?= $(wildcard ~/.ssh/id_*.pub)
 OURS := $(wildcard benchmarks docs installer lab manager tests/changed.py)
 export VIRTUAL_ENV := $(CURDIR)/$(VENV)
@@ -346,6 +346,8 @@ bench-balance: /usr/bin/hbal ## compare the planner of balance.yml with Ganeti's
 	$(APT) update && $(APT) install --no-install-recommends ganeti-htools
 
 bench-boot: ## measure the emulated boot of the tiny guest and of Debian's cloud image; needs no lab
+
+bench-clusters: ## measure the console with eight simulated clusters against one; needs no lab
 
 bench-growth: ## measure site.yml while a separate lab grows to NODES="3 16 32"
 

@@ -7,30 +7,29 @@ have 100 nodes and 3,000 VMs together. A ninth has the same cluster as the first
 from __future__ import annotations
 
 import ssl
-import sys
 import tempfile
 import time
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
-from importlib import import_module
 from multiprocessing import get_context
 from multiprocessing.connection import Connection
 from os import kill
 from pathlib import Path
 from signal import SIGCONT, SIGSTOP
-from typing import Any
 
-from _bench import ROOT, Bench
+from _bench import Bench
+from cairn import client, models
+from cairn.server.peers.link import network
+
+from tests.unit.manager.demo import served
+from tests.unit.manager.demo.manager import TOKEN, demo_manager
 
 NODES = (13, 13, 13, 13, 12, 12, 12, 12)
 VMS = 375  # of each
 ROUNDS = 150
 PAGES = {"the front page": "/clusters", "a search": "/search?text=vm1", "the list of all VMs": "/clusters/vms"}
 MOST = 2  # times as long as with one cluster
-
-sys.path.insert(0, str(ROOT / "manager"))
-client, models = import_module("cairn.client"), import_module("cairn.models")
 
 
 @dataclass(frozen=True)
@@ -41,18 +40,17 @@ class Running:
     url: str
     authority: str
 
-    def connect(self) -> Any:
+    def connect(self) -> client.Cairn:
         """Return the client of its administrator."""
-        return client.Cairn(self.url, "cairn", self.authority)
+        return client.Cairn(self.url, TOKEN, self.authority)
 
 
 def work(nodes: int, pipe: Connection) -> None:
     """Serve a manager until the pipe says something."""
-    demo, served = (import_module(f"tests.unit.manager.demo.{name}") for name in ("manager", "served"))
     with tempfile.TemporaryDirectory() as folder:
-        parts = demo.demo_manager(Path(folder))
-        parts.peers.transports = import_module("cairn.server.peers.link").network
-        state = parts.cluster.now
+        parts = demo_manager(Path(folder))
+        parts.peers.transports = network
+        state = parts.cluster.state()
         state.nodes = [state.nodes[0].model_copy(update={"name": f"node{one}"}) for one in range(nodes)]
         state.vms = [
             state.vms[one % 13].model_copy(update={"name": f"vm{one}", "node": f"node{one % nodes}"})
@@ -119,7 +117,6 @@ def compare(bench: Bench, alone: Running, home: Running, when: str) -> None:
 def main() -> None:
     """Run the benchmark."""
     bench = Bench("clusters")
-    import_module("tests.unit.manager.demo.served")  # The processes share its memory.
     with ExitStack() as running:
         (alone, _pipe), (home, _pipe), *others = (running.enter_context(manager(one)) for one in (NODES[0], *NODES))
         for number, (other, pipe) in enumerate(others, 2):

@@ -366,7 +366,7 @@ first:
     run: [test-servers]
     paths: ["manager/cairn/server/{people,acme.py,uploads.py}", "plugins/*/{,cluster/}*receivers.*", "roles/monitoring/*/{alertmanager*,mail.tmpl}"]
   - {what: Grafana, run: ["test-manager:grafana"], paths: ["roles/monitoring/*/grafana*", "manager/cairn/server/{monitoring,web/pages}/grafana.py"]}
-  - {what: the console, run: [console], paths: [manager/cairn/server/web]}
+  - {what: the console, run: [console], paths: ["manager/cairn/server/{web,forward,peers}"]}
   - {what: the API, run: [test-api], paths: ["manager/cairn/{server/api,server/access,models.py}"]}
   - {what: the command line, run: ["test-manager:manager"], paths: ["manager/cairn/{cli,client.py}"]}
   - what: the manager

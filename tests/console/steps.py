@@ -209,6 +209,19 @@ def terminal_text(console: Console) -> str:
     return "\n".join(console.browser.execute_async_script(script))
 
 
+def change_in_another_cluster(console: Console, cluster: str, vm: Wanted, author: str) -> None:
+    """Find a VM in the list of all clusters, give it memory, and see who has done that in its cluster's history."""
+    console.press("All VMs", ".switch")
+    console.fill(".filter input", f"{cluster} {vm.name}")
+    console.see("#list .pages", "^1 VM$")
+    console.press(vm.name, "#list")
+    console.see(".switch [aria-current]", f"^{cluster}$")
+    there = Console(console.browser, f"{console.url}/clusters/{cluster}", console.patience)
+    there.set_memory(vm)
+    there.press("Tasks", ".bar")
+    there.see(".jobs", f"(?s){vm.name}: memory.*{author}")
+
+
 def journey(console: Console, vm: Wanted, lose: Callable[[str], None]) -> None:
     """Create a VM, see its screen, give it memory, move it, lose its node, and take a change back."""
     console.create(vm)

@@ -58,6 +58,12 @@ PAGES = [
 
 def test_everybody_can_use_it(console: Console, resize: Callable[..., None]) -> None:
     """Labels, roles and contrast are right, in light and dark, and nothing scrolls sideways on a phone."""
+    found = flaws(console, resize, PAGES)
+    assert not found, "\n".join(found)
+
+
+def flaws(console: Console, resize: Callable[..., None], pages: list[str]) -> list[str]:
+    """Return what is wrong with some pages."""
     check = """
         const [rules, done] = arguments;
         const told = ({ help, nodes }) => `${help}: ${nodes.map(({ html }) => html).join(" ").slice(0, 400)}`;
@@ -66,7 +72,7 @@ def test_everybody_can_use_it(console: Console, resize: Callable[..., None]) -> 
           .then(done);
     """
     found = []
-    for path in PAGES:
+    for path in pages:
         resize(1440)
         console.open(path)
         console.browser.execute_script(AXE.read_text(encoding="utf-8"))
@@ -77,7 +83,7 @@ def test_everybody_can_use_it(console: Console, resize: Callable[..., None]) -> 
         found += [f"{path}, dark: {text}" for text in console.browser.execute_async_script(check, ["color-contrast"])]
         wide = console.browser.execute_script("return document.documentElement.scrollWidth - innerWidth")
         found += [f"{path}: {wide} pixels too wide for a phone"] if wide > 0 else []
-    assert not found, "\n".join(found)
+    return found
 
 
 def test_keyboard(console: Console) -> None:

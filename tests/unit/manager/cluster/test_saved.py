@@ -60,6 +60,19 @@ def test_a_vm_of_the_other_cluster_may_be_off(healthy: Recording) -> None:
     assert {vm.name: vm.elsewhere for vm in healthy.state.vms} == {"db1": "berlin", "web1": "", "web2": ""}
 
 
+def test_both_sides_know_the_age_of_a_copy(healthy: Recording) -> None:
+    """The inventory has db1, and needn't have erp1, which only has copies here."""
+    healthy.know(vms={**healthy.known.vms, "web1": healthy.known.vms["web1"] | {"vm_mirror": True}})
+    there = json.dumps({"at": NIGHT.isoformat(), "due": (NIGHT + timedelta(minutes=20)).isoformat()})
+    news = {"disks": ["vms/erp1.disk0"], "copies": {"vms/erp1.disk0": '{"site": "berlin"}'}}
+    healthy.watch.hear("node1", {"at": 1, "mirrors": {"db1": there, "erp1": there}, **news})
+    ages = {vm.name: vm.mirror and vm.mirror.age(NIGHT + timedelta(minutes=4)) for vm in healthy.state.vms}
+    assert ages == {"db1": "copy 4 min old", "erp1": "copy 4 min old", "web1": "age of the copy unknown", "web2": None}
+    assert (healthy.state.vms[1].elsewhere, healthy.problems) == ("berlin", [])
+    healthy.watch.hear("node1", {"at": 2, "disks": [], "mirrors": {"db1": None, "erp1": None}})
+    assert [vm.name for vm in healthy.state.vms if vm.mirror or vm.elsewhere] == ["web1"]
+
+
 def test_a_vm_that_tests_a_backup_is_nobodys(healthy: Recording) -> None:
     machine = next(one for one in healthy.known.machines.values() if "db1" in one.domains)
     machine.domains = {**machine.domains, "cairn-proof-db1": machine.domains["db1"]}

@@ -75,7 +75,10 @@ def test_the_rights_are_those_of_the_other_cluster(east: Served, browse: Browse)
 
 
 def test_a_trust_and_a_token_limit_the_role_and_the_users(east: Served, trust: Callable[..., None]) -> None:
-    with east.client() as home, east.client(home.create_token("ci", role=Role.LOOK), "west") as limited:
+    with (
+        east.client(token(east, "ops1")) as home,
+        east.client(home.create_token("ci", role=Role.LOOK), "west") as limited,
+    ):
         assert limited.me().role == Role.LOOK
     trust(role=Role.OPERATE, users=["ops1"])
     with east.client(cluster="west") as other, east.client(token(east, "ops2"), "west") as left_out:
@@ -184,9 +187,9 @@ def test_one_command_gives_trust_and_one_takes_it_back(east: Served, start: Call
     secret = east.parts.peers.all["north"].secret
     assert first != secret != east.parts.peers.all["west"].secret
     assert not [one for one in (east, north) if secret in one.parts.inventory.git.text("log", "-p", "main")]
-    assert json.loads(cairn("--cluster", "north", "run", "snapshot", "web1", "--json", "--no-wait")[1])["author"] == (
-        "ops1 via east"
-    )
+    assert json.loads(cairn("--cluster", "north", "run", "snapshot", "--vms", "web1", "--json", "--no-wait")[1])[
+        "author"
+    ] == ("ops1 via east")
     assert "shipping1" in cairn("--cluster=west", "vm", "list")[1]
     assert cairn("cluster", "vms", "shipping")[1].split()[6:9] == ["shipping1", "west", "running"]
     assert cairn("cluster", "remove", "north", "--yes") == (0, "")

@@ -208,8 +208,8 @@ def test_a_stranger_is_a_stranger_through_another_manager_too(site: Site, abroad
     abroad.portal.call(abroad.app.state.manager.peers.all["west"].look)
     at_home = ("clusters", "clusters/vms", "search?text=1", "api/v1/clusters", "api/v1/search")
     lists = [abroad.get(f"https://cairn/{path}").text for path in at_home]
-    # The search also finds the home cluster's own history.
-    lists[2] = lists[2].partition("<h2>History")[0]
+    # The search also finds the home cluster's own VMs and history.
+    lists[2] = lists[2].partition("VMs of other clusters")[2].partition("</section>")[0]
     assert ["web1" in text for text in lists] == [False, True, True, False, True]
     assert FOREIGN.findall("".join(lists)) == []
 
