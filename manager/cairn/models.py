@@ -1107,7 +1107,7 @@ class ClusterAddress(BaseModel, extra="forbid", strict=True):
 
     url: str = Field(pattern=f"^https://{_HOST}(:[1-9][0-9]{{0,4}})?/?$", examples=["https://192.0.2.10"])
     fingerprint: str = Field(pattern="^([0-9a-fA-F]{2}:?){32}$", description="The SHA-256 of its authority")
-    known_as: str = Field("", pattern=f"^({CLUSTER_NAME})?$", description="What it calls this cluster")
+    known_as: str = Field(default="", pattern=f"^({CLUSTER_NAME})?$", description="What it calls this cluster")
 
 
 class Introduction(BaseModel):
@@ -1127,8 +1127,8 @@ class Trust(BaseModel, extra="forbid"):
 
     name: str = Field(pattern=f"^{CLUSTER_NAME}$")
     hash: str = Field(pattern="^[0-9a-fA-F]{64}$", description="The SHA-256 of that manager's secret")
-    role: Role = Field(Role.LOOK, description="The most that they may do")
-    users: list[str] | None = Field(None, description="Only these; by default, all")
+    role: Role = Field(default=Role.LOOK, description="The most that they may do")
+    users: list[str] | None = Field(default=None, description="Only these; by default, all")
 
     def includes(self, user: str) -> bool:
         """Whether a user may come."""

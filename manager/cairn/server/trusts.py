@@ -18,6 +18,7 @@ from cairn.server.manager import Manager
 from cairn.server.peers import Peer
 from cairn.server.peers.link import Link, is_usable
 from cairn.server.peers.peer import OLDER
+from cairn.server.peers.peers import UNNAMED
 from cairn.server.people.sessions import fingerprint
 from cairn.server.people.visit import Visit, trusts
 
@@ -34,8 +35,9 @@ async def add_cluster(parts: Manager, author: User, name: str, address: ClusterA
         raise Refused(Problem(text=text, field="name"))
     if not is_usable(address.url):
         raise Refused(Problem(text=f"{address.url} is not the address of a server.", field="url"))
-    if name == address.known_as:
-        raise Refused(Problem(text=f"Both clusters would be called {name}; choose another name.", field="name"))
+    others = {one: peer.address.known_as for one, peer in parts.peers.all.items() if one != name}
+    if twice := {name, *others} & {address.known_as or UNNAMED, *others.values()}:
+        raise Refused(Problem(text=f"Two clusters would be called {min(twice)}; choose another name.", field="name"))
     await _check_answers(Peer(name, Link(address, parts.peers.transports), "", lambda: None))
     entry, secret = {"name": name, **address.model_dump(exclude_defaults=True)}, secrets.token_urlsafe(32)
     await run_in_threadpool(_put, parts, author, CLUSTERS, entry, f"Cluster {name}: shown here")

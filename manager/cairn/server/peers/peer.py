@@ -23,7 +23,7 @@ from cairn.words import natural
 ASK_EVERY_SECONDS = 5
 ANSWER_SECONDS = 15  # A manager that has just started takes up to 12 for its first picture.
 GLANCE_BYTES = 8 << 20
-OLDER = "Its manager is older, and can't be used from here. Upgrade it; until then, use its own console."
+OLDER = "Its manager is older, and can't be used from here. Upgrade it."
 REFUSES = "It doesn't trust this manager. Run 'cairn cluster add' again, or 'cairn cluster remove'."
 STRANGE = "This manager doesn't understand its answer. Bring both clusters to the same release."
 log = logging.getLogger(__name__)
@@ -116,7 +116,7 @@ class Peer(Background):
             glance = Glance.model_validate_json(body)
         except ValidationError:
             raise Unavailable(STRANGE) from None
-        users = {}
+        users: dict[str, tuple[bool, Seen]] = {}
         for sight in glance.sights:
             for vm in sight.vms:
                 vm.cluster = self.name

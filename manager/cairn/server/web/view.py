@@ -174,9 +174,7 @@ class View:
         """The main pages that the user may see."""
         if not self.whole:
             return [place for place in PLACES if place[1] in ("/vms", "/history")]
-        if self.user.via:  # Their account, which has the link to the users, is in the other cluster.
-            return [*PLACES, ("Users", "/users")] if self.may(Role.CHANGE) else PLACES
-        return [*PLACES, ("Grafana", "/grafana")] if self.parts.settings.grafana_port else PLACES
+        return [*PLACES, ("Grafana", "/grafana")] if self.parts.settings.grafana_port and not self.user.via else PLACES
 
     def render(self, template: str, **context: Any) -> str:
         """Fill in a template."""

@@ -7,16 +7,20 @@ import json
 from collections.abc import Callable, Iterator
 from typing import Any
 
+import httpx
 import pytest
+import yaml
 from cairn.models import Reach
 from cairn.server.forward.markup import rewritten
 from cairn.server.manager import Manager
-from cairn.server.peers import peer
+from cairn.server.peers import Peers, peer
 from cairn.server.peers.addresses import below
 from cairn.server.peers.glance import ROUTE
+from cairn.server.people.visit import trusts
 from fastapi import FastAPI, Request, Response
 
-from ..demo.manager import TOKEN
+from ..conftest import HOSTS, Bring
+from ..demo.manager import TOKEN, unreachable
 from ..demo.served import Served, await_reach, show
 from .conftest import Browse
 
@@ -179,3 +183,23 @@ def test_a_page_only_chooses_among_our_own_scripts() -> None:
 )
 def test_an_address_stays_below_its_prefix(address: str, found: str) -> None:
     assert below("/c", address) == found
+
+
+def test_entries_that_were_written_by_hand(bring: Bring) -> None:
+    """A wrong one costs only itself."""
+    right = {"name": "west", "url": "https://192.0.2.10", "fingerprint": "AB:" * 31 + "AB"}
+    wrong = [{"url": "http://192.0.2.10"}, {"url": "https://999.0.0.1"}, {"name": "../x"}, {"fingerprint": "AB"}, {}]
+    entries = [right, *(right | one for one in wrong)]
+    given = {
+        "manager_clusters": entries,
+        "manager_trusts": [{"name": "a", "hash": "x"}, {"name": "b", "hash": "0" * 64}],
+    }
+    inventory = bring({"hosts": HOSTS + yaml.safe_dump({"manager": {"hosts": {"db1": None}, "vars": given}})})
+
+    async def follow() -> tuple[list[str], list[str]]:
+        async with Peers(inventory, lambda _verify: httpx.MockTransport(unreachable)) as peers:
+            await peers.follow()
+            return list(peers.all), [text.split()[0].removeprefix("manager_clusters") for text in peers.mistakes]
+
+    assert asyncio.run(follow()) == (["west"], ["[1].url", "[2].url", "[3].name", "[4].fingerprint", "[5].name"])
+    assert [one.name for one in trusts(inventory)] == ["b"]

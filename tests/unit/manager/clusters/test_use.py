@@ -154,7 +154,7 @@ def test_a_mirrored_vm_is_shown_on_both_sides(browse: Browse, east: Served, west
         "/do/demote?vms=db1",
         f"{WEST}/do/promote?vms=db1",
     ]
-    assert "Mirrored from east: copy 3 h" in other
+    assert "Mirrored: copy 3 h" in other
     assert "to the inventory" not in other
     for served, form, verb in ((east, "/do/demote", "demote"), (west, f"{WEST}/do/promote", "promote")):
         token = token_in(browser.get(f"{form}?vms=db1").text)
