@@ -15,7 +15,7 @@ from cairn.client import fingerprint_of, trusting, unverified
 from cairn.errors import Unavailable
 from cairn.models import ClusterAddress
 
-CONNECT_SECONDS = 5
+CONNECT_SECONDS = 10
 AUTHORITY_BYTES = 1 << 16
 MESSAGE_BYTES = 4 << 20
 # The other server closes a connection that is idle for 5 s, and a request at that moment would be lost.
