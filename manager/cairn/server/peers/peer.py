@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import logging
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import cached_property
@@ -92,11 +93,18 @@ class Peer(Background):
         """Learn how the other cluster is now."""
         before = self.reach, self.why, self._last
         try:
-            await self._hear(*await self.ask("GET", Visit()))
+            await self._hear(*await self._ask_twice())
         except Unavailable as error:  # What it said last stays: after a disaster, one needs to know what ran there.
             self.reach, self.why = Reach.UNREACHABLE, str(error)
         if before != (self.reach, self.why, self._last):
             self._changed()
+
+    async def _ask_twice(self) -> tuple[int, bytes]:
+        """One lost answer must not close the pages of a cluster that has answered until now."""
+        if self.reach == Reach.ANSWERS:
+            with suppress(Unavailable):
+                return await self.ask("GET", Visit())
+        return await self.ask("GET", Visit())
 
     async def _hear(self, status: int, body: bytes) -> None:
         if status in (403, 404):

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from pydantic import BaseModel, Field, ValidationError
 
-from cairn.errors import Forbidden, Refused
+from cairn.errors import Forbidden, NotLoggedIn, Refused
 from cairn.models import Role, Trust
 from cairn.server.people.sessions import fingerprint
 
@@ -51,7 +51,9 @@ def trusts(inventory: Inventory) -> Iterator[Trust]:
 
 def trust_for(inventory: Inventory, visit: Visit | None) -> Trust:
     """Return the trust whose secret a manager has shown."""
-    for trust in trusts(inventory) if visit else ():
-        if visit and hmac.compare_digest(trust.hash.lower(), fingerprint(visit.secret)):
+    if not visit:
+        raise NotLoggedIn("This is only for the manager of another cluster.")
+    for trust in trusts(inventory):
+        if hmac.compare_digest(trust.hash.lower(), fingerprint(visit.secret)):
             return trust
     raise Forbidden("This cluster doesn't trust the manager that you come from. Run 'cairn cluster add' there.")

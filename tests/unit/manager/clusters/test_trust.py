@@ -92,9 +92,10 @@ def test_a_manager_only_hears_what_its_users_may_see(east: Served, west: Served,
     with west.client(Visit(secret=east.parts.peers.all["west"].secret).token()) as manager:
         (sight,) = manager.http.get("peer").json()["sights"]
     assert (sight["users"], [vm["name"] for vm in sight["vms"]]) == ({"shop1": False}, ["web1", "web2"])
-    for wrong in (TOKEN, Visit(secret="guessed").token(), Visit().token(), "visit.%", ""):
+    strangers = {Visit(secret="guessed").token(): 403, Visit().token(): 403, TOKEN: 401, "visit.%": 401, "": 401}
+    for wrong, status in strangers.items():
         with west.client(wrong) as other:
-            assert other.http.get("peer").status_code == other.http.delete("peer").status_code == 403
+            assert other.http.get("peer").status_code == other.http.delete("peer").status_code == status
 
 
 def test_a_second_factor_is_not_bypassed(east: Served, west: Served, monkeypatch: pytest.MonkeyPatch) -> None:

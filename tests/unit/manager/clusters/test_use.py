@@ -99,6 +99,7 @@ def test_a_form_needs_the_token_of_its_cluster(browse: Browse, west: Served) -> 
 
 def test_the_parts_of_a_page_follow_until_the_login_ends(browse: Browse, east: Served, west: Served) -> None:
     with browse("ops2").stream("GET", f"{WEST}/live", params={"part": "vms"}) as stream:
+        assert stream.status_code == 200, stream.read()
         events = (json.loads(line[6:]) for line in stream.iter_lines() if line.startswith("data: "))
         assert f'href="{WEST}/vms/shipping1"' in next(events)["vms"]
         east.parts.users.sessions.end(*east.parts.users.sessions.of("ops2"))
