@@ -28,7 +28,7 @@ from tests.unit.manager.demo.manager import TOKEN, demo_manager
 NODES = (13, 13, 13, 13, 12, 12, 12, 12)
 VMS = 375  # of each
 ROUNDS = 150
-PAGES = {"the front page": "/clusters", "a search": "/search?text=vm1", "the list of all VMs": "/clusters/vms"}
+PAGES = {"the front page": "/clusters", "a search": "/search?text=m1", "the list of all VMs": "/clusters/vms"}
 MOST = 2  # times as long as with one cluster
 
 
