@@ -18,8 +18,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Wat
 
 # Seconds; Ceph answers within that time, or not at all.
 PATIENCE = 5
-# Objects in the VMs' pool: their definitions, and what is known about their backups.
-RECORDS = {"registry": "cairn.vms", "backups": "cairn.backups"}
+# Objects in the VMs' pool: their definitions, and what is known about their backups and mirrors.
+RECORDS = {"registry": "cairn.vms", "backups": "cairn.backups", "mirrors": "cairn.mirror"}
 # Seconds between questions about OSDs and pools, if nothing happens.
 SELDOM = 30
 
