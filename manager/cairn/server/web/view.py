@@ -23,6 +23,8 @@ from cairn.server.access import CurrentUser, check_role, csrf_token, declared_fo
 from cairn.server.access.rights import TENANTS
 from cairn.server.inventory import Declared
 from cairn.server.manager import Manager, Parts
+from cairn.server.overview import Overview
+from cairn.server.peers.addresses import below
 from cairn.server.web import diffs
 from cairn.server.web.entry import Entry
 from cairn.server.web.fields import label
@@ -88,6 +90,15 @@ class View:
     def history(self) -> list[Entry]:
         """The latest lines of the history, the last one first."""
         return list(entries(self.parts, self.user))
+
+    @cached_property
+    def overview(self) -> Overview:
+        """All clusters that the user may see."""
+        return Overview(self.parts, self.user, self.request.state.secret)
+
+    def within(self, cluster: str, path: str) -> str:
+        """Return the address of a page of one of them."""
+        return below(self.overview.peer(cluster).prefix if cluster in self.overview.peers else "", path)
 
     @property
     def runs_vms(self) -> bool:
@@ -171,7 +182,7 @@ class View:
         if not self.whole:
             return [place for place in PLACES if place[1] in ("/vms", "/history")]
         places = [place for place in PLACES if self.runs_vms or place[1] not in ("/vms", "/networks")]
-        return [*places, ("Grafana", "/grafana")] if self.parts.settings.grafana_port else places
+        return [*places, ("Grafana", "/grafana")] if self.parts.settings.grafana_port and not self.user.via else places
 
     def render(self, template: str, **context: Any) -> str:
         """Fill in a template."""
