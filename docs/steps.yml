@@ -13,6 +13,7 @@ module:
   - ceph_host
   - ceph_purge
   - ceph_release
+  - cluster_move
   - debian_release
   - etcd_authority
   - etcd_certificate
@@ -48,6 +49,8 @@ module:
   - vm_copies
   - vm_copy_choice
   - vm_pair
+  - vm_receive
+  - vm_send
   - vm_steps
   - vsphere_import
   - vsphere_info

@@ -254,6 +254,44 @@ verbs:
       - {name: format, title: Format, type: choice, choices: [ova, qcow2, raw], default: ova, help: OVA is for VMware and VirtualBox.}
       - *claimed
 
+  - name: send
+    title: Send a VM to another cluster
+    playbook: vm/send.yml
+    help: It keeps running. Each run ends with a ticket for "Receive a VM" in the other cluster, whose answer is the next ticket here.
+    page: vms/other-cluster
+    about: vm
+    role: change
+    whole: true
+    done: "{vm}: a step of its move to another cluster"
+    questions:
+      - {name: vm, title: VM, type: vm, required: true}
+      - {name: ticket, title: Ticket, help: The latest one of the other cluster. Leave it empty to begin or to repeat the move.}
+      - {name: cancel, title: Cancel the move, type: bool, default: false, help: Only until the VM has been given., advanced: true}
+      - name: lost
+        title: Node to which it was given, if that cluster is lost
+        help: The VM starts here from its old disks. Only if it can't run there, because it would run twice.
+        advanced: true
+      - *lock
+
+  - name: receive
+    title: Receive a VM from another cluster
+    playbook: vm/receive.yml
+    help: Takes a ticket of "Send a VM" in the other cluster, and ends with the next one for it.
+    page: vms/other-cluster
+    role: change
+    whole: true
+    done: "A step of a move from another cluster"
+    questions:
+      - {name: ticket, title: Ticket, help: The latest one of the other cluster.}
+      - {name: network, title: Network, help: For all interfaces that have no other choice. The default has the old name.}
+      - {name: networks, title: A network for each old one, help: 'As JSON, such as {"lan": "office"}.', advanced: true}
+      - {name: pool, title: Pool, help: For all disks that have no other choice. The default has the old name.}
+      - {name: pools, title: A pool for each old one, help: 'As JSON, such as {"vms": "fast"}.', advanced: true}
+      - {name: group, title: Group, help: "A group of the inventory for the VM, such as a tenant's. Its quota counts.", advanced: true}
+      - {name: vm, title: VM, help: Only needed to cancel., advanced: true}
+      - {name: cancel, title: Delete the copy of that VM, type: bool, default: false, help: Only if it has never run here., advanced: true}
+      - *lock
+
   - name: trash
     title: List the trash and detached disks
     playbook: trash.yml

@@ -36,8 +36,8 @@ class ActionModule(ActionBase):
 
     BYPASS_HOST_LOOP = True
     _requires_connection = False
-    _VALID_ARGS = frozenset(
-        ("leaving", "moving", "installing", "upgrading", "repairing", "restoring", "adopting", "others", "facts")
+    _VALID_ARGS = frozenset(("leaving", "moving", "receiving", "others", "facts")) | frozenset(
+        ("installing", "upgrading", "repairing", "restoring", "adopting")
     )
 
     @preflight.without_collector()
@@ -72,6 +72,7 @@ class ActionModule(ActionBase):
         return preflight.Options(
             leaving=frozenset(map(str, args.get("leaving") or [])),
             moving=frozenset(map(str, args.get("moving") or [])),
+            receiving=frozenset(map(str, args.get("receiving") or [])),
             installing=bool(args.get("installing")),
             upgrading=bool(args.get("upgrading")),
             repairing=boolean(args.get("repairing", False)),

@@ -28,7 +28,7 @@ def survey_question(one: Mapping[str, Any]) -> dict[str, Any]:
         "choices": ["true", "false"] if asked == "bool" else one.get("choices", []),
         # Of a number, or of the length of a text.
         "min": int(required and asked != "integer"),
-        "max": 999_999_999 if asked == "integer" else 1024,
+        "max": 999_999_999 if asked == "integer" else 65536 if one["name"] == "ticket" else 1024,
     }
 
 

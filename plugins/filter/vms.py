@@ -19,6 +19,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types impor
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.way import NODES, through
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.cloud_init import PRIVATE, merge_documents
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import is_harmless
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import SEED
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.steps import Steps, without
 
@@ -28,7 +29,6 @@ OLD = {"vm_from", "vm_images"}
 UNIQUE = ("address", "floating", "gateway", "mac")
 # With the labels, a copy could push the original's partners off their nodes.
 OWN = ("ansible_host", "vm_pci_devices", "vm_usb_devices", "vm_apart", "vm_together")
-LOGIN = ("ansible_host", "ansible_user")
 # For PRIVATE: what a playbook prints is in logs and in the console's history.
 INSTEAD = "not shown, because it may contain passwords: copy it from the old inventory"
 
@@ -80,11 +80,6 @@ def proxy_command(hostvars: Mapping[str, Mapping[str, Any]], nodes: Iterable[str
     """Return the argument of ssh that reaches a host through the first node that answers."""
     ways = " || ".join(through(name, hostvars[name]) for name in list(nodes)[:NODES])
     return f"-o {shlex.quote(f'ProxyCommand=sh -c {shlex.quote(ways)}')}"
-
-
-def is_harmless(name: str, value: Any) -> bool:
-    """Whether a variable only describes a VM. A forged backup could have one that runs commands on the controller."""
-    return name.startswith("vm_") or (name in LOGIN and re.fullmatch(r"[\w:][\w.:@-]*", str(value)) is not None)
 
 
 def restored_variables(variables: dict[str, Any], vm: str, name: str, connected: bool = True) -> dict[str, Any]:

@@ -168,6 +168,7 @@ node:
     - C(osd_error) describes what is wrong with O(osd_devices) or O(osd_db_devices). C(images) is null unless O(images)
       is set. So is C(isolated_vms), the names of Pacemaker's VMs in isolated networks, whether they run or not,
       and C(bridge_vms), their names by bridge, and C(vm_sizes), their C(vcpus) and C(memory),
+      and C(vm_relocations), the C(stage) of each VM that moves from or to another cluster,
       and C(vm_macs) and C(vm_hardware), the MAC addresses and the hardware version of each of Pacemaker's VMs, and
       C(image_hardware), the hardware version for which an image was made, if that is noted.
     - In C(osd_devices) and C(osd_db_devices), a device with a C(doubt) is used only if it is C(named) in full.
@@ -294,6 +295,7 @@ node:
     vm_macs: null
     vm_hardware: null
     vm_sizes: null
+    vm_relocations: null
     image_hardware: null
     seed_addresses: null
     pool_room: null

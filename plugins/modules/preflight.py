@@ -55,6 +55,12 @@ options:
     type: bool
     default: false
     version_added: 1.2.0
+  receiving:
+    description: VMs for which this run finds room, because they are about to move here from another cluster.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.2.0
   installing:
     description: Whether this run will install the nodes that run from memory. Otherwise, they are refused.
     type: bool

@@ -33,7 +33,7 @@ LAYERS = (
     {"module_utils/base_images", "module_utils/pacemaker"},
     {"module_utils/migrate", "module_utils/services"},
     {"module_utils/snapshot"},
-    {"module_utils/health", "module_utils/mirror", "module_utils/trash"},
+    {"module_utils/health", "module_utils/mirror", "module_utils/relocation", "module_utils/trash"},
     {"module_utils/backup", "module_utils/look"},
     {"module_utils/restore", "module_utils/usage", "module_utils/benchmark", "module_utils/schedule"},
     {"module_utils/selftest", "module_utils/transfer"},

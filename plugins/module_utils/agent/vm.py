@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import argparse
 import importlib
+import json
 import math
 import os
 import signal
@@ -50,6 +51,8 @@ PACKAGE = "ansible_collections.cairn.hci.plugins.module_utils"
 MIRROR, OVN = Path("/etc/cairn/mirror.json"), Path("/etc/default/ovn-nbctl")
 # In the metadata of the copy on the target of a migration, until that is the guest (libvirt/arrival.py).
 ARRIVING = "urn:cairn:migration"
+# The store's table of moves between clusters, and the stages in which one is over (operations/custody.py).
+RELOCATIONS, SETTLED = "cairn.relocations", ("kept", "arrived")
 
 
 T = TypeVar("T")
@@ -181,14 +184,29 @@ def check_second_cluster(name: str) -> None:
         raise Failure(reason)
 
 
+def check_custody(records: Callable[[str, str, tuple[str, ...]], dict[str, str]], name: str) -> None:
+    """Raise Failure if a VM that moves between clusters is not this one's. If it still is, its move ends."""
+    found = records(settings()["pool"], RELOCATIONS, (f"in/{name}", f"out/{name}"))
+    if any(json.loads(text)["stage"] not in SETTLED for text in found.values()):
+        try:
+            with library("store.opener").open_store(STORE_SECONDS) as store:
+                reason = library("operations.custody").refuse_start(store, name)
+        except library("resource").ResourceError as error:
+            reason = str(error)
+        if reason:
+            raise Failure(reason)
+
+
 def start(name: str) -> int:
     """Start the guest from the registry."""
     until = deadline()
     check_second_cluster(name)
     if etcd.in_use():
+        check_custody(records_in_etcd, name)
         xml, cpu = definition(records_in_etcd, name)
     else:
         with ceph_disks.client(STORE_SECONDS) as ceph:
+            check_custody(partial(ceph_disks.records, ceph), name)
             xml, cpu = definition(partial(ceph_disks.records, ceph), name)
             take_disks(ceph, name, ceph_disks.written_images(xml))
     connection = connect(until)

@@ -15,7 +15,7 @@ from collections.abc import Iterable
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import say
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import NAMESPACE
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import FOREIGN, NAMESPACE
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import disks
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.places import needed
@@ -97,7 +97,7 @@ def hook(vm: str, operation: str, xml: str) -> None:
         disks.receive(vm, arriving)
         acquire([(pool, name) for pool, name in volumes if pool.can.local], incoming=True)
     elif operation == "prepare":
-        acquire(volumes, incoming=mark is not None)
+        acquire(volumes, incoming=mark is not None and FOREIGN not in xml)
     elif operation == "release":
         release(volumes)
         if arriving:

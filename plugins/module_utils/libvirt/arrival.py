@@ -13,6 +13,7 @@ from __future__ import annotations
 import html
 import re
 from typing import Any
+from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.pull import is_backed_up
@@ -20,11 +21,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.places import volu
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 NAMESPACE = "urn:cairn:migration"
+# In the mark of a copy from another cluster. It shares no volume with its source, and waits for as long as it takes.
+FOREIGN = 'source="another cluster"'
 
 
-def marked(xml: str, *, running: bool, disks: str = "") -> str:
+def marked(xml: str, *, running: bool, disks: str = "", foreign: bool = False) -> str:
     """Return the XML of a guest for its copy, which notes whether the guest is `running`, and its `disks`. Pure."""
     more = f' disks="{html.escape(disks)}"' if disks else ""
+    more += f" {FOREIGN}" if foreign else ""
     mark = f'<cairn:arriving xmlns:cairn="{NAMESPACE}" power="{"running" if running else "paused"}"{more}/>'
     # <metadata> may have attributes: libvirt moves the declarations of namespaces there.
     xml = re.sub(r"<cairn:arriving [^>]*/>|<metadata(?: [^>]*)?/>", "", xml)
@@ -55,6 +59,11 @@ def is_arriving(domain: Any) -> bool:
     if state != libvirt.VIR_DOMAIN_PAUSED:
         return False
     return reason == libvirt.VIR_DOMAIN_PAUSED_MIGRATION or NAMESPACE in domain.XMLDesc()
+
+
+def should_run(domain: Any) -> bool:
+    """Whether the guest of such a copy was running, and not paused by somebody."""
+    return ET.fromstring(domain.XMLDesc()).find(f"metadata/{{{NAMESPACE}}}arriving[@power='running']") is not None
 
 
 def is_migrating(domain: Any) -> bool:

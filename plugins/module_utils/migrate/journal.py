@@ -15,7 +15,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import NAMESPACE
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import FOREIGN, NAMESPACE
 
 # While a VM has a record, the agent does not take it for dead when its process is gone (vm.sh).
 RECORDS = Path("/run/cairn/migrations")
@@ -80,7 +80,7 @@ def waiting_copies() -> set[str]:
     for path in STATUS.glob("*.xml"):
         with suppress(OSError):
             text = path.read_text(encoding="utf-8", errors="replace")
-            complete = "<domstatus state='paused'" in text and "'migration in'" not in text
+            complete = "<domstatus state='paused'" in text and "'migration in'" not in text and FOREIGN not in text
             if complete and NAMESPACE in text and time.time() - path.stat().st_mtime > WAITED:
                 found.add(path.stem)
     return found

@@ -210,22 +210,8 @@ class Transfer:
             self._domain = domain = self._await_turn()
         finally:
             self.pace, self.waits = self._pace(0), ""
-        discard_copy(self._reach_target(), record.name)
-        end_backup(domain)
-        xml = domain.XMLDesc(libvirt.VIR_DOMAIN_XML_SECURE | libvirt.VIR_DOMAIN_XML_MIGRATABLE)
         record.running = domain.state() != [libvirt.VIR_DOMAIN_PAUSED, libvirt.VIR_DOMAIN_PAUSED_USER]
-        record.ports = ports_of(xml)
-        size, speed = domain.maxMemory() / KIB_PER_GIB, link.speed_to(self.settings["address"])
-        qemu = min(domain.connect().getVersion(), self._target.getVersion())
-        streams = pace.streams(self.settings["streams"], speed, os.cpu_count() or 1, qemu, size)
-        local = disks.local_disks(xml, domain)
-        record.volumes, record.paired = [one.identity for one in local], disks.paired_disks(xml)
-        flags, parameters = self._options(marked(xml, running=record.running, disks=disks.to_text(local)), streams)
-        if local:
-            # Synchronous, or the copy might never catch up with a guest that writes a lot.
-            flags |= libvirt.VIR_MIGRATE_NON_SHARED_DISK | libvirt.VIR_MIGRATE_NON_SHARED_SYNCHRONOUS_WRITES
-            parameters[libvirt.VIR_MIGRATE_PARAM_MIGRATE_DISKS] = [one.target for one in local]
-        self.pace = self._pace(size, plain=not streams)
+        flags, parameters = self._plan(domain)
         domain.migrateSetMaxDowntime(self.pace.pause)
         confirm(record.name)
         record.save()
@@ -240,7 +226,23 @@ class Transfer:
         if not self.why:
             self._call = in_background(migrate)
 
-    def _options(self, xml: str, streams: int) -> tuple[int, Object]:
+    def _plan(self, domain: Any) -> tuple[int, Object]:
+        """Make the guest and the target ready. Return libvirt's flags and parameters."""
+        libvirt, record = binding(), self.record
+        discard_copy(self._reach_target(), record.name)
+        end_backup(domain)
+        xml = domain.XMLDesc(libvirt.VIR_DOMAIN_XML_SECURE | libvirt.VIR_DOMAIN_XML_MIGRATABLE)
+        record.ports = ports_of(xml)
+        size, speed = domain.maxMemory() / KIB_PER_GIB, link.speed_to(self.settings["address"])
+        qemu = min(domain.connect().getVersion(), self._target.getVersion())
+        streams = pace.streams(self.settings["streams"], speed, os.cpu_count() or 1, qemu, size)
+        local = disks.local_disks(xml, domain)
+        record.volumes, record.paired = [one.identity for one in local], disks.paired_disks(xml)
+        self.pace = self._pace(size, plain=not streams)
+        copy = marked(xml, running=record.running, disks=disks.to_text(local))
+        return self._options(copy, streams, [one.target for one in local])
+
+    def _options(self, xml: str, streams: int, targets: list[str]) -> tuple[int, Object]:
         """Return libvirt's flags and parameters. A guest that writes faster than it is copied is slowed down."""
         libvirt, address = binding(), self.settings["address"]
         flags = libvirt.VIR_MIGRATE_LIVE | libvirt.VIR_MIGRATE_PEER2PEER | libvirt.VIR_MIGRATE_TLS
@@ -252,6 +254,10 @@ class Transfer:
         if streams:
             flags |= libvirt.VIR_MIGRATE_PARALLEL
             parameters[libvirt.VIR_MIGRATE_PARAM_PARALLEL_CONNECTIONS] = streams
+        if targets:
+            # Synchronous, or the copy might never catch up with a guest that writes a lot.
+            flags |= libvirt.VIR_MIGRATE_NON_SHARED_DISK | libvirt.VIR_MIGRATE_NON_SHARED_SYNCHRONOUS_WRITES
+            parameters[libvirt.VIR_MIGRATE_PARAM_MIGRATE_DISKS] = targets
         return flags, parameters
 
     def _follow(self) -> bool:
@@ -272,11 +278,13 @@ class Transfer:
             if not steering.is_alive():
                 steering = in_background(self._steer)
             if self.why and now - (cancelled := cancelled or now) > CANCEL:
-                # libvirtd may be waiting for the target's. That also ends its other migrations to that node.
-                urgent = self.status.paused or now > self.pace.deadline + OVERDUE / 2
-                link.sever(self.status.pid, self.settings["address"], self.record.to if urgent else None)
+                self._sever(urgent=self.status.paused or now > self.pace.deadline + OVERDUE / 2)
                 cancelled = now
             time.sleep(GLANCE)
+
+    def _sever(self, *, urgent: bool) -> None:
+        """End QEMU's connections. If `urgent`, also libvirtd's, which ends its other migrations to that node."""
+        link.sever(self.status.pid, self.settings["address"], self.record.to if urgent else None)
 
     def _steer(self) -> None:
         """Look at the copy once, after a while. A libvirtd that was killed starts again, and cancels the copy."""
@@ -365,6 +373,10 @@ class Transfer:
             time.sleep(1)
             self.status.refresh()
         self.record.remove()
+        self._discard()
+
+    def _discard(self) -> None:
+        """End the copy, and give its volumes up."""
         in_background(lambda: discard_copy(self._reach_target(), self.record.name)).join(ANSWER)
         if self.record.volumes:
             with suppress(StoreSilent):

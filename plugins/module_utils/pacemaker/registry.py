@@ -22,6 +22,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.report import (
     is_isolated,
     macs,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.operations import custody
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Connection, Store
 
 OBJECT = "cairn.vms"
@@ -40,9 +41,11 @@ def interfaces(connection: Connection, pools: set[str]) -> dict[str, Any]:
     """Return the networks, MAC addresses, hardware and sizes of all VMs. While they are off, no node knows."""
     isolated, addresses, versions, sizes = [], {}, {}, {}
     connected: dict[str, list[str]] = {}
+    relocations: dict[str, Any] = {}
     for pool in pools:
         with connection.store(pool) as store:
             texts = read(store)[0]
+            relocations |= custody.summary(store)
         for name, text in texts.items():
             # The module that manages a VM reports a damaged definition.
             with suppress(ElementTree.ParseError):
@@ -57,6 +60,7 @@ def interfaces(connection: Connection, pools: set[str]) -> dict[str, Any]:
         "vm_macs": addresses,
         "vm_hardware": versions,
         "vm_sizes": sizes,
+        "vm_relocations": relocations,
     }
 
 

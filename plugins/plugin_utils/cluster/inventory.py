@@ -176,7 +176,7 @@ class Inventory:
     some nodes. `moving` are nodes that leave and join again with another address. `dotted_disks` are images with a
     dot in the disk's name that may stay. `spare_macs` are those of `vm.macs`, once they are needed.
     `leases` is the plan for addresses from pools. `others` are the VMs that an excerpt of the inventory leaves out; see
-    `vm.footprint`. `quota_vms` has the VMs of each quota.
+    `vm.footprint`. `quota_vms` has the VMs of each quota, `arriving` a sentence for each that another cluster sends.
     """
 
     nodes: dict[str, Machine]
@@ -193,6 +193,7 @@ class Inventory:
     managers: dict[str, Machine] = field(default_factory=dict)
     mirror: MirrorSites | None = None
     away: dict[str, str] = field(default_factory=dict)
+    arriving: dict[str, str] = field(default_factory=dict)
     limited: bool = False
     moving: frozenset[str] = frozenset()
     dotted_disks: set[str] = field(default_factory=set)

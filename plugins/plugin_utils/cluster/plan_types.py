@@ -303,7 +303,8 @@ class VmParts(ProtectedParts):
     holders: dict[str, str]  # the node that works on the disks of a VM, if only one can reach them
     pairs: dict[str, list[str]]  # the two nodes of each VM with disks in a mirrored pool, its holder first
     new_pairs: list[Object]  # options of vm_pair for those that have no volumes in such a pool yet
-    out_of_reach: list[str]  # VMs that are left alone, because a pool that may have their disks is silent
+    out_of_reach: list[str]  # VMs that are left alone, such as those whose disks may be in a silent pool
+    moved_away: list[str]  # VMs that have moved to another cluster, and have left the inventory since
     storage_vms: dict[str, StorageVmPlan]  # by name
     vms: dict[str, VmSummary]  # all VMs by name, also absent ones
 

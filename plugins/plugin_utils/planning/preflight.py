@@ -59,7 +59,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.services import checks a
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage import growth, kinds, settings
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.osds import plan_osds
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.pairs import Pairs
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup, hardware, mirror, storage_vms
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup, hardware, mirror, relocation, storage_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import Holders
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import base_name, base_versions
@@ -84,6 +84,7 @@ class Options:
 
     leaving: frozenset[str] = frozenset()
     moving: frozenset[str] = frozenset()
+    receiving: frozenset[str] = frozenset()
     installing: bool = False
     upgrading: bool = False
     repairing: bool = False
@@ -148,6 +149,7 @@ def read(inventory: Inventory, answers: Answers, options: Options, problems: Pro
     forget_doubles(inventory)
     adoption.complete_adoption(inventory, consented=options.adopting)
     members.complete_nodes(inventory)
+    relocation.complete(inventory, options.receiving, problems)
     hosts = [*inventory.vms.values(), *inventory.nodes.values()]
     there = vm_options.known_images(inventory) if inventory.answered() else None
     # After a fire, all disks come from backups. The inventory does, too, without its images.

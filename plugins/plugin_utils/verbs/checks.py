@@ -11,7 +11,16 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs import cluster, copies, nodes, osds, start, vms, vmware
+from ansible_collections.cairn.hci.plugins.plugin_utils.verbs import (
+    cluster,
+    copies,
+    nodes,
+    osds,
+    relocation,
+    start,
+    vms,
+    vmware,
+)
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
 
 CHECKS: dict[str, Callable[[Run], Object | None]] = {
@@ -54,6 +63,11 @@ CHECKS: dict[str, Callable[[Run], Object | None]] = {
     "pair": copies.pair,
     "show_copies": copies.show_copies,
     "choose_copy": copies.choose_copy,
+    "send": relocation.send,
+    "receive": relocation.receive,
+    "receive_plan": relocation.receive_plan,
+    "receive_node": relocation.receive_node,
+    "received": relocation.received,
     "export": vms.export,
     "rename": vms.rename,
     "clone": vms.clone,

@@ -32,7 +32,7 @@ EXAMPLES = {"networks": '{"VM Network": "lan"}', "pools": '{"datastore1": "vms"}
 UNCHANGED = "Nothing was changed."
 
 
-def _mapping(run: Run, name: str) -> dict[str, str]:
+def read_mapping(run: Run, name: str) -> dict[str, str]:
     """Return an answer that gives something new for each old name."""
     found = foreign.from_json(run.get(name)) or {}
     if isinstance(found, Mapping) and all(isinstance(new, str) for new in found.values()):
@@ -65,7 +65,7 @@ def import_vmware(run: Run) -> Object:
         run.refuse("bad_choice", f"bus: choose virtio, scsi, sata or ide. {UNCHANGED}", field="bus")
     if not re.fullmatch(r"([1-9][0-9]{0,8})?", str(run.get("shutdown_timeout") or "")):
         run.refuse("bad_choice", f"shutdown_timeout: give it in seconds. {UNCHANGED}", field="shutdown_timeout")
-    answers = {name: _mapping(run, name) for name in EXAMPLES}
+    answers = {name: read_mapping(run, name) for name in EXAMPLES}
     for name in (new for new in answers["names"].values() if not NAME.fullmatch(new)):
         run.refuse("bad_choice", f"names: {name!r} must consist of letters, digits, and . _ -", field="names")
     return list_vmware(run)
@@ -104,8 +104,8 @@ class Choices:
 
     def __init__(self, run: Run, machines: list[Object]) -> None:
         """Refuse answers that don't fit these machines or this cluster."""
-        self.run, self.networks, self.pools = run, _mapping(run, "networks"), _mapping(run, "pools")
-        self.names, self.bridges, self.isolated = _mapping(run, "names"), run.get("bridges"), run.get("isolated")
+        self.run, self.networks, self.pools = run, read_mapping(run, "networks"), read_mapping(run, "pools")
+        self.names, self.bridges, self.isolated = read_mapping(run, "names"), run.get("bridges"), run.get("isolated")
         self.known = [*self.bridges, *self.isolated]
         self.olds = list(dict.fromkeys(nic["network"] for one in machines for nic in one["nics"]))
         for old in self.olds:

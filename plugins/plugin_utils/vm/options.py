@@ -8,6 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import FOLLOWS_HOST
@@ -38,6 +39,13 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Pro
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import cloud_init, guest, macs, trunks
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import BACKUP, origin
+
+LOGIN = ("ansible_host", "ansible_user")
+
+
+def is_harmless(name: str, value: object) -> bool:
+    """Whether a variable only describes a VM. A forged backup could have one that runs commands on the controller."""
+    return name.startswith("vm_") or (name in LOGIN and re.fullmatch(r"[\w:][\w.:@-]*", str(value)) is not None)
 
 
 def nic_names(nics: Iterable[Object]) -> list[str]:
@@ -333,6 +341,11 @@ def _unheard_pair(inventory: Inventory, vm: str) -> str:
 
 
 def out_of_reach(inventory: Inventory) -> dict[str, str]:
+    """The VMs that a run must leave alone, each with the reason."""
+    return _with_unseen_disks(inventory) | inventory.arriving
+
+
+def _with_unseen_disks(inventory: Inventory) -> dict[str, str]:
     """The VMs with a disk that looks new, but may be in a silent pool or on another node, each with that reason."""
     silent = {
         pool: f"the pool {pool} doesn't answer on {some(nodes)}" for pool, nodes in silent_pools(inventory).items()

@@ -24,7 +24,13 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types impor
     VmSummary,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import cloud_init, guest, secure_boot, storage_vms
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm import (
+    cloud_init,
+    guest,
+    relocation,
+    secure_boot,
+    storage_vms,
+)
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.hardware import Hardware
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import local_pools, paired_pools
@@ -128,6 +134,7 @@ class VmPlan:
             "pairs": self.pairs,
             "new_pairs": [pair for vm in ours for pair in self.new_pairs(vm)],
             "out_of_reach": sorted(self.inventory.once(vm_options.out_of_reach)),
+            "moved_away": relocation.undeclared(self.inventory),
             "storage_vms": {vm.name: self.storage_vm(vm) for vm in storage},
             "vms": {vm.name: self.summary(vm) for vm in (*storage, *present, *absent)},
         }

@@ -7,6 +7,8 @@
         content: "{{ migration_settings | to_json(sort_keys=true) }}\n"
       - path: /usr/local/lib/cairn/migrate.py
         content: "{{ 'migrate.service' | cairn.hci.launcher }}"
+      - path: /usr/local/lib/cairn/receive.py
+        content: "{{ 'relocation.gate' | cairn.hci.launcher }}"
       - path: /etc/systemd/system/cairn-migrate.service
         content: "{{ lookup('ansible.builtin.file', 'cairn-migrate.service', rstrip=false) }}"
   vars:

@@ -50,6 +50,7 @@
   cairn.hci.preflight:
     leaving: "{{ _preflight_leaving | default([]) }}"
     moving: "{{ _preflight_moving | default([]) }}"
+    receiving: "{{ _preflight_receiving | default([]) }}"
     installing: "{{ _preflight_installing | default(false) }}"
     upgrading: "{{ _preflight_upgrading | default(false) }}"
     adopting: "{{ _preflight_adopting | default(false) }}"

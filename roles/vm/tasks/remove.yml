@@ -15,6 +15,13 @@
     as_of: "{{ _vm_as_of }}"
   when: cairn_plan.disks_absent | length > 0 and inventory_hostname in cairn_plan.holders.values()
 
+- name: Free the names of VMs that have moved to another cluster
+  cairn.hci.vm_send:
+    forget: "{{ cairn_plan.moved_away }}"
+  delegate_to: "{{ cairn_plan.speaker }}"
+  run_once: true
+  when: cairn_plan.moved_away | length > 0
+
 - name: Show the disks that go to the trash once their VMs are off
   ansible.builtin.debug:
     msg: "{{ item.pool }}/{{ item.name }}: goes to the trash"

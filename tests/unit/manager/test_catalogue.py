@@ -16,7 +16,7 @@ from tests.unit.programs import ROOT
 
 CATALOGUE = Catalogue(Settings(collections=ROOT / "collections"))
 # They set up AWX, come before there is a manager, or are deprecated names.
-OTHERS = {"adopt.yml", "awx.yml", "bootstrap.yml", "ask.yml", "migrate.yml"}
+OTHERS = {"adopt.yml", "awx.yml", "bootstrap.yml", "ask.yml", "migrate.yml", "vm/move_to_cluster.yml"}
 
 
 def files_of(file: Path, known: set[Path]) -> set[Path]:

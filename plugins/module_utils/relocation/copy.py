@@ -1,0 +1,111 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The copy of a VM in the cluster to which it moves: it becomes the VM, or is deleted.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import os
+from contextlib import closing, suppress
+from typing import Any
+
+from ansible_collections.cairn.hci.plugins.module_utils.basics import running_domain
+from ansible_collections.cairn.hci.plugins.module_utils.command import output, wait
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import admit, is_arriving, should_run
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import (
+    binding,
+    connect,
+    connect_to,
+    explained,
+)
+from ansible_collections.cairn.hci.plugins.module_utils.migrate.transfer import LOCAL, discard_copy
+from ansible_collections.cairn.hci.plugins.module_utils.operations import custody, steps
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim
+from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import IN, Move, Stage
+from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, registry
+from ansible_collections.cairn.hci.plugins.module_utils.pools.copying import BUSY_SECONDS
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import UNFINISHED, split
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, VolumeBusy
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
+
+
+def unit_of(vm: str) -> str:
+    """Return the transient service that receives a VM."""
+    return f"cairn-receive-{vm}.service"
+
+
+def reach(node: str) -> Any:
+    """Return a connection to the libvirt of a node; None if Pacemaker has lost that node."""
+    if node == os.uname().nodename:
+        return connect(LOCAL)
+    return connect_to(node) if cli.nodes(cli.monitor()).get(node, {}).get("online") else None
+
+
+def resume(connection: Any, vm: str) -> Any:
+    """Make a complete copy the guest. Return the domain; None if there is none."""
+    with explained(vm):
+        if (domain := running_domain(connection, vm)) and is_arriving(domain):
+            admit(domain, running=should_run(domain))
+        return domain
+
+
+def _powered(step: Object, vm: str, power: str) -> Object:
+    vms = [one | {"power": power} if one["name"] == vm else one for one in step["params"]["vms"]]
+    return step | {"params": step["params"] | {"vms": vms}}
+
+
+def install(store: Store, move: Move) -> Move:
+    """Give a VM that has been taken to Pacemaker, which finds it running, or else starts it from its disks."""
+    vm = move.vm
+    with claim({vm: Operation.CHANGE}):
+        move = custody.read(store, IN + vm) or move
+        if move.stage != Stage.TAKEN:
+            return move
+        power = "running"
+        # Once Pacemaker knows the VM, it may have started it, and the copy is out of date.
+        if not moves.existing(cli.configuration(), [vm]) and (connection := reach(move.target)):
+            with closing(connection), explained(vm):
+                if (domain := resume(connection, vm)) and domain.state()[0] == binding().VIR_DOMAIN_PAUSED:
+                    power = "paused" if domain.state()[1] == binding().VIR_DOMAIN_PAUSED_USER else power
+        custody.forget(store, vm)
+        registry.write_definitions(store, {vm: move.details["definition"]}, [])
+        task = {"only": {vm: Operation.CHANGE}, "as_of": None, "age": 0, "commit": "", "untouched": False}
+        result = steps.perform(task | {"steps": [_powered(move.details["step"], vm, power)]}, False)
+        if result.get("failed"):
+            raise ResourceError(f"{vm} belongs to this cluster now, but: {result['msg']} Fix that, and run this again.")
+        return custody.close(store, move)
+
+
+def _delete(pool: Pool, name: str) -> None:
+    def is_gone() -> bool:
+        with suppress(VolumeBusy):
+            for one in {name, name + UNFINISHED} & pool.volumes().keys():
+                pool.release(one)
+                pool.remove(one)
+            return True
+        return False
+
+    wait(is_gone, BUSY_SECONDS, f"{pool.name}/{name}, the rest of an earlier move, was not free", pause=1)
+
+
+def discard(storage: Storage, store: Store, move: Move) -> Move:
+    """Delete a copy that has been dropped."""
+    paths, is_here = move.details.get("volumes", []), move.target == os.uname().nodename
+    if not is_here and (own := [path for path in paths if not storage.can(split(path)[0]).shared]):
+        raise ResourceError(f"{move.target} has {own[0]} from an earlier move, and doesn't answer; start that node.")
+    if is_here:
+        output("systemctl", "stop", unit_of(move.vm))
+    if paths and (connection := reach(move.target)):
+        with closing(connection), explained(move.vm):
+            discard_copy(connection, move.vm)
+    for pool, name in map(split, paths):
+        _delete(storage[pool], name)
+    for pool in dict(map(split, paths)):
+        storage[pool].unassign(move.vm)
+    return custody.close(store, move)

@@ -1,0 +1,69 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The order of the runs that move a VM to another cluster. It remembers nothing: the clusters' records do. Pure.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import Stage
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+
+SEND, RECEIVE = "send", "receive"
+AGAIN = "Fix what is said above, and run this again"
+
+
+@dataclass(frozen=True)
+class Courier:
+    """`run` runs SEND in the source or RECEIVE in the target. It returns `stage` and `ticket`; None after a failure."""
+
+    vm: str
+    answers: Object  # the target's choices of networks, pools and group
+    run: Callable[[str, Object], Object | None]
+
+    def send(self, **answers: object) -> Object | None:
+        """Take a step in the source."""
+        return self.run(SEND, {"vm": self.vm, **answers})
+
+    def copy(self, offer: Object) -> Object | None:
+        """Migrate the VM. After a failure, end the attempt, which also tells whether it was too late for that."""
+        waiting = self.run(RECEIVE, self.answers | {"ticket": offer["ticket"]})
+        return (waiting and self.send(ticket=waiting["ticket"])) or self.send(cancel=True)
+
+    def finish(self, said: Object) -> Object:
+        """Tell the target what the source has decided, and the source what the target says to that."""
+        if not said["ticket"]:
+            return said
+        answer = self.run(RECEIVE, {"ticket": said["ticket"]})
+        if said["stage"] == Stage.KEPT:
+            if answer is None:
+                raise ResourceError(f"{self.vm} stays here, and the other cluster may still have a copy. {AGAIN}.")
+            return said
+        if answer is None:
+            raise ResourceError(f"{self.vm} belongs to the other cluster now, and may wait there. {AGAIN} to finish.")
+        if (last := self.send(ticket=answer["ticket"])) is None:
+            raise ResourceError(f"This cluster has not finished the move of {self.vm}. {AGAIN}.")
+        return last
+
+    def carry(self, *, cancel: bool = False, check: bool = False) -> str:
+        """Return what has become of the VM. Raise ResourceError if that is not what was asked for."""
+        said = self.send(cancel=cancel)
+        if said and check:
+            answers = self.answers if said["stage"] == Stage.OFFERED else {}
+            if not said["ticket"] or self.run(RECEIVE, answers | {"ticket": said["ticket"]}):
+                return f"{self.vm} would {'stay here' if said['stage'] == Stage.KEPT else 'move to the other cluster'}."
+            raise ResourceError(f"{self.vm} could not move, for the reason above.")
+        if said and said["stage"] == Stage.OFFERED:
+            said = self.copy(said)
+        if said is None:
+            raise ResourceError(f"The move of {self.vm} has stopped. {AGAIN}.")
+        if self.finish(said)["stage"] == Stage.LEFT:
+            return f"{self.vm} has moved to the other cluster."
+        if not cancel:
+            raise ResourceError(f"{self.vm} stays in this cluster. {AGAIN}.")
+        return f"{self.vm} stays in this cluster."
