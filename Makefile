@@ -35,7 +35,7 @@ ARTIFACT := build/sanity/ansible_collections/cairn/hci
 NEWEST := build/newest
 CONSOLE := build/console
 VCENTER := build/vcenter/vcenter
-SUITES += test-vmware
+SUITES += test-vmware test-relocation
 APART := backup balance boot failover growth manager move networks nfs planning repository restore scheduler storage vmware
 INSTALLER_KEYS ?= $(wildcard ~/.ssh/id_*.pub)
 OURS := $(wildcard benchmarks docs installer lab manager tests/changed.py)
@@ -266,6 +266,7 @@ test-backup: venv ## test backups and restores, with lost nodes and full disks
 test-pools: venv ## test local disks, NFS and a SAN, on User Mode Linux
 test-mirrored: venv ## test mirrored pools and a cluster without Ceph, on User Mode Linux
 test-mirror: venv ## test a second cluster
+test-relocation: venv ## test VMs that move to another cluster
 test-networks: venv ## test isolated networks, security groups and names, and what guests notice of faults
 test-manager: venv console test-api ## test the console in a browser, its API, and a manager that is killed
 test-day: venv $(CONSOLE)/.stamp ## do the 33 tasks of a working day in the console, and count clicks and seconds

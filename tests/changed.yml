@@ -73,6 +73,7 @@ minutes:
   test-pci: 20
   test-pools: 120
   test-random: 60
+  test-relocation: 50
   test-reinstall: 25
   test-release: 25
   test-removal: 40
@@ -162,7 +163,7 @@ first:
   - {what: its inventory, run: [test-brought], paths: [tests/lab/inventories/brought.yml]}
   - {what: its inventory, run: [test-ceph-ansible], paths: [tests/lab/inventories/ceph_ansible.yml]}
   - {what: its inventory, run: [test-backup, test-disks, test-mirror, test-vmware], paths: [tests/lab/inventories/data.yml]}
-  - {what: its inventory, run: [test-mirror], paths: ["tests/lab/inventories/{east,west}.yml"]}
+  - {what: its inventory, run: [test-mirror, test-relocation], paths: ["tests/lab/inventories/{east,west}.yml"]}
   - {what: its inventory, run: [test-services], paths: ["tests/lab/inventories/{external,external-ceph,services}.yml"]}
   - {what: its inventory, run: [test-migrations, test-outages, test-partial, test-random], paths: [tests/lab/inventories/faults.yml]}
   - {what: its inventory, run: [test-field], paths: [tests/lab/inventories/field.yml]}
@@ -269,6 +270,11 @@ first:
       - tests/lab/harness/files/stand_in.py
 
   # Data
+  - what: moves to another cluster
+    run: [test-relocation]
+    paths:
+      - playbooks/{vm/{send,receive,move_to_cluster},steps/ticket}.yml
+      - plugins/*/{relocation,operations/custody.py,verbs/courier.py,{verbs,vm}/relocation.py,{vm_send,vm_receive,cluster_move}.py}
   - what: the second cluster
     run: [test-mirror]
     paths: [roles/mirror, "playbooks/vm/{mirror,demote.yml,promote.yml,resync.yml}", "plugins/*/*mirror*", plugins/plugin_utils/vm/mirror.py]

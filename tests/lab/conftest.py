@@ -105,6 +105,19 @@ def lab(request, converge):
     return found
 
 
+@pytest.fixture(scope="module")
+def west(request):
+    """The second lab, which a test creates when it needs it. It is removed at the end of the file."""
+    lab, failed = Lab("west"), request.session.testsfailed
+    yield lab
+    if lab.inventory.exists() and not request.config.getoption("as_is"):
+        if request.session.testsfailed > failed:
+            folder = request.config.rootpath / "build/journals" / f"{request.path.stem}-west"
+            folder.mkdir(parents=True, exist_ok=True)
+            lab.save_journals(folder)
+        lab("down")
+
+
 @pytest.fixture
 def cluster(request, lab):
     """The lab's cluster, whose guests are watched during the test."""

@@ -33,6 +33,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, 
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import options_here
 
 
 def unit_of(vm: str) -> str:
@@ -55,9 +56,10 @@ def resume(connection: Any, vm: str) -> Any:
         return domain
 
 
-def _powered(step: Object, vm: str, power: str) -> Object:
+def _from_here(step: Object, vm: str, power: str) -> Object:
+    """Return the step that was planned for a VM. This node may only have the guests' key."""
     vms = [one | {"power": power} if one["name"] == vm else one for one in step["params"]["vms"]]
-    return step | {"params": step["params"] | {"vms": vms}}
+    return step | {"params": step["params"] | {"vms": vms, "client": options_here(0)["client"]}}
 
 
 def install(store: Store, move: Move) -> Move:
@@ -76,7 +78,7 @@ def install(store: Store, move: Move) -> Move:
         custody.forget(store, vm)
         registry.write_definitions(store, {vm: move.details["definition"]}, [])
         task = {"only": {vm: Operation.CHANGE}, "as_of": None, "age": 0, "commit": "", "untouched": False}
-        result = steps.perform(task | {"steps": [_powered(move.details["step"], vm, power)]}, False)
+        result = steps.perform(task | {"steps": [_from_here(move.details["step"], vm, power)]}, False)
         if result.get("failed"):
             raise ResourceError(f"{vm} belongs to this cluster now, but: {result['msg']} Fix that, and run this again.")
         return custody.close(store, move)

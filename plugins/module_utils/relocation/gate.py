@@ -61,6 +61,7 @@ class Gate:
         """Connect to libvirt now, so that it doesn't add to the pause."""
         self.storage, self.store, self.move, self.root = storage, store, move, machine.parsed(move.details["guest"])
         self.connection, self.daemon = connect(LOCAL), Daemon(CALL_SECONDS)
+        self.tls = tunnel.context(move.details["peer"], server=True)
         self.controls: SimpleQueue[socket.socket] = SimpleQueue()
         # Those of the copy's QEMU, by the kind of connection.
         self.ports: dict[str, int] = {}
@@ -76,11 +77,10 @@ class Gate:
 
     def accept(self, port: socket.socket) -> None:
         """Attend to each connection in a thread, so that a stranger holds nothing up."""
-        tls = tunnel.context(self.move.details["peer"], server=True)
 
         def attend(plain: socket.socket) -> None:
             with plain, suppress(OSError), ExitStack() as stack:
-                link = stack.enter_context(tls.wrap_socket(tunnel.tuned(plain), server_side=True))
+                link = stack.enter_context(self.tls.wrap_socket(tunnel.tuned(plain), server_side=True))
                 wish = tunnel.receive(link)
                 kind = str(wish.get("kind")) if wish.get("copy") == self.move.copy else ""
                 if kind == tunnel.CONTROL:

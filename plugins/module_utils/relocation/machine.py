@@ -118,6 +118,7 @@ def _files(root: ET.Element) -> Iterator[str]:
     """Yield the files of the node that a domain names, but for the sources that `settled` replaces."""
     replaced = (
         "metadata",
+        "devices/disk/serial",
         "title",
         "description",
         "devices/disk/source",
@@ -126,11 +127,11 @@ def _files(root: ET.Element) -> Iterator[str]:
     )
     skipped = {one for path in replaced for top in root.iterfind(path) for one in top.iter()}
     log = CONSOLE_LOG.format(name=root.findtext("name"))
-    for element in (one for one in root.iter() if one not in skipped and one.tag != "serial"):
-        for text in ((element.text or "").strip(), *element.attrib.values()):
-            is_file = "/" in text or (element.tag in ("log", "emulator", "loader") and text == element.get("file", "/"))
-            if is_file and text != log and not FILES.fullmatch(text):
-                yield f"the file {text}"
+    for element in (one for one in root.iter() if one not in skipped):
+        content = (element.text or "").strip()
+        named = [text for text in (content, *element.attrib.values()) if "/" in text]
+        named += [element.get("file") or content] if element.tag in ("log", "emulator", "loader", "backend") else []
+        yield from (f"the file {text}" for text in named if text not in ("", log) and not FILES.fullmatch(text))
 
 
 def obstacles(root: ET.Element) -> list[str]:

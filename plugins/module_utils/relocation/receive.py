@@ -38,7 +38,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.relocation.ticket import
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import TIMEOUT_SECONDS, home_pool, options_here
-from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
+from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, human
 
 PROGRAM = Path("/usr/local/lib/cairn/receive.py")
 GATE_SECONDS = 60
@@ -108,7 +108,8 @@ class Arrival:
                 yield f"{path} can't have the disk's exact size; grow that to {format_size(whole_extents(size))} first"
         for pool in sorted({disk["pool"] for disk in self.now["disks"]}):
             need = sum(size for path, size in self.sizes.items() if split(path)[0] == pool)
-            self.storage[pool].refuse_overfill(need, f"Moving {self.vm} to {os.uname().nodename}")
+            if need > (free := self.storage[pool].status().free):
+                yield f"its disks take {human(need)}, and the pool {pool} has {human(free)} left; make room"
 
     def check(self) -> None:
         """Raise ResourceError with all reasons why the VM can't arrive here."""
@@ -160,6 +161,10 @@ def refuse_existing(store: Store, ticket: Move) -> None:
         )
     if store.get(registry.OBJECT, [ticket.vm]):
         raise ResourceError(f"This cluster has a VM {ticket.vm} already; rename one of the two first.")
+
+
+def refuse_foreign(ticket: Move) -> None:
+    """Raise ResourceError if the gate could not tell the source from a stranger."""
     try:
         ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_verify_locations(cadata=ticket.details["certificate"])
     except (ssl.SSLError, ValueError, TypeError) as error:
@@ -193,6 +198,7 @@ def receive(params: Object, check_mode: bool) -> Object:
         before = custody.read(store, IN + vm)
         if ticket and ticket.stage == Stage.OFFERED:
             refuse_existing(store, ticket)
+            refuse_foreign(ticket)
             if params["place"]:
                 arrival = Arrival(storage, store, ticket, params["place"])
                 arrival.check()

@@ -130,7 +130,7 @@ class Line:
         self._keep(listener)
         Thread(target=accept, daemon=True).start()
 
-    def _port(self, kind: str) -> int:
+    def port(self, kind: str) -> int:
         """Return a port on which this node's QEMU reaches the target's."""
 
         def relay(link: socket.socket) -> None:
@@ -144,8 +144,8 @@ class Line:
     def prepare(self, cookie: str, *, running: bool) -> tuple[str, str]:
         """Have the target start its QEMU. Return its cookie and URI, both with ports of this node."""
         answer = str(self.ask("prepare", cookie=cookie, running=running).get("cookie"))
-        answer = re.sub(r"<nbd port='\d+'", f"<nbd port='{self._port(tunnel.DISK)}'", answer)
-        return answer, f"tcp://{tunnel.LOOPBACK}:{self._port(tunnel.MEMORY)}"
+        answer = re.sub(r"<nbd port='\d+'", f"<nbd port='{self.port(tunnel.DISK)}'", answer)
+        return answer, f"tcp://{tunnel.LOOPBACK}:{self.port(tunnel.MEMORY)}"
 
     def finish(self, cookie: str, cancelled: bool) -> str:
         """Return the target's cookie if its copy is complete."""

@@ -13,8 +13,9 @@ from .conftest import PLAYBOOKS, Play
 
 NODES = {"nodes": {"hosts": {"node1": None, "node2": None}}}
 # power.yml is one step of one node, which can wait for no other run. Backups have locks of their own.
-# bootstrap.yml runs site.yml.
+# bootstrap.yml and move_to_cluster.yml run other playbooks.
 OTHERS = {"awx.yml", "bootstrap.yml", "vm/backup.yml", "vm/power.yml", "status.yml", "support.yml", "verify.yml"}
+OTHERS |= {"vm/move_to_cluster.yml"}
 
 
 def first_steps(path: Path) -> str:
