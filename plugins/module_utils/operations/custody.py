@@ -17,6 +17,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import asdict, dataclass, field, replace
 from enum import StrEnum
+from typing import cast
 
 from ansible_collections.cairn.hci.plugins.module_utils.formats import understood, versioned
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -189,6 +190,17 @@ def expect(store: Store, new: Move) -> None:
         return new
 
     amend(store, IN + new.vm, change)
+
+
+def announce(store: Store, vm: str, copy: str, port: int) -> Move:
+    """Note where the source can connect. That is possible once for each copy."""
+
+    def change(now: Move | None) -> Move:
+        if now is None or (now.stage, now.copy) != (Stage.ARRIVING, copy) or "port" in now.details:
+            raise ResourceError(f"{vm} is not expected any more.")
+        return replace(now, details=now.details | {"port": port})
+
+    return cast("Move", amend(store, IN + vm, change))
 
 
 def drop(store: Store, vm: str, ticket: Move | None = None) -> Move | None:

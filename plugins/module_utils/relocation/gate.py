@@ -15,7 +15,6 @@ import re
 import socket
 import sys
 from contextlib import ExitStack, closing, suppress
-from dataclasses import replace
 from queue import Empty, SimpleQueue
 from threading import Thread
 from typing import Any
@@ -164,13 +163,7 @@ def receive(storage: Storage, vm: str, identity: str) -> None:
     """Put the port into the record of a copy, wait for the source, and give the VM to Pacemaker."""
     store = storage.store(home_pool())
     with listener() as port:
-
-        def opened(now: Move | None) -> Move:
-            if now is None or (now.stage, now.copy) != (Stage.ARRIVING, identity) or "port" in now.details:
-                raise ResourceError(f"{vm} is not expected.")
-            return replace(now, details=now.details | {"port": port.getsockname()[1]})
-
-        move = custody.amend(store, IN + vm, opened) or opened(None)
+        move = custody.announce(store, vm, identity, port.getsockname()[1])
         with closing(Gate(storage, store, move)) as gate:
             Thread(target=gate.accept, args=(port,), daemon=True).start()
             gate.serve()

@@ -26,7 +26,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import PLAIN
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.transfer import LOCAL
 from ansible_collections.cairn.hci.plugins.module_utils.operations import custody
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import IN, OUT, Move, Stage
+from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, registry
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import mebibytes
 from ansible_collections.cairn.hci.plugins.module_utils.pools.copying import unfinished
@@ -148,7 +150,7 @@ class Arrival:
             return custody.read(self.store, IN + self.vm) or move
 
         wait(lambda: "port" in now().details, GATE_SECONDS, f"{unit} (see its journal on {move.target}) did not start")
-        return now()
+        return custody.known(now(), move)
 
 
 def refuse_existing(store: Store, ticket: Move) -> None:
@@ -163,7 +165,7 @@ def refuse_existing(store: Store, ticket: Move) -> None:
         raise ResourceError(f"This cluster has a VM {ticket.vm} already; rename one of the two first.")
 
 
-def refuse_foreign(ticket: Move) -> None:
+def check_certificate(ticket: Move) -> None:
     """Raise ResourceError if the gate could not tell the source from a stranger."""
     try:
         ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_verify_locations(cadata=ticket.details["certificate"])
@@ -178,7 +180,10 @@ def settle(storage: Storage, store: Store, vm: str, ticket: Move | None) -> Move
     else:
         move = custody.drop(store, vm, ticket)
     if move and move.stage == Stage.DROPPED and move.details:
-        return copy.discard(storage, store, move)
+        # The run that has made it may still be adding volumes.
+        with claim({vm: Operation.CHANGE}):
+            now = custody.read(store, IN + vm) or move
+            return copy.discard(storage, store, now) if now.is_of_copy(move) else move
     return copy.install(store, move) if move and move.stage == Stage.TAKEN else move
 
 
@@ -196,13 +201,16 @@ def receive(params: Object, check_mode: bool) -> Object:
     with Storage(options_here(3 * TIMEOUT_SECONDS)) as storage:
         store = storage.store(home_pool())
         before = custody.read(store, IN + vm)
+        if ticket and ticket.source == storage.connection.cluster_id():
+            raise ResourceError(f"This cluster has made that ticket for {vm}; pass it to the other one.")
         if ticket and ticket.stage == Stage.OFFERED:
             refuse_existing(store, ticket)
-            refuse_foreign(ticket)
+            check_certificate(ticket)
             if params["place"]:
                 arrival = Arrival(storage, store, ticket, params["place"])
                 arrival.check()
-                answer = "" if check_mode else to_ticket(arrival.begin())
+                with claim({} if check_mode else {vm: Operation.CHANGE}):
+                    answer = "" if check_mode else to_ticket(arrival.begin())
                 return {"changed": True, "stage": Stage.ARRIVING.value, "ticket": answer, "node": os.uname().nodename}
         move = predict(before, ticket) if check_mode else settle(storage, store, vm, ticket)
     if move is None or (ticket and ticket.stage != Stage.GIVEN):

@@ -45,8 +45,6 @@ def switch(vm: str, *, off: bool) -> None:
     """Tell Pacemaker whether to run a VM. That only spares failed starts: the agent asks the record."""
     with suppress(ResourceError):
         cli.amend(lambda cib: cib_power.switch(cib, {vm: off}))
-        if not off:
-            retry_start(vm)
 
 
 def processor_of(connection: Any, guest: str) -> Object:
@@ -184,10 +182,14 @@ class Source:
             return replace(move, stage=after[Stage(ticket.stage)])
         if ticket.stage == Stage.ARRIVING:
             return self.copy(ticket) if move.stage == Stage.OFFERED else move
+        returns = (move.stage, ticket.stage) == (Stage.GIVEN, Stage.DROPPED)
         with claim({self.vm: Operation.MIGRATE}):
+            # First, because afterwards nothing tells that it should run.
+            if returns:
+                switch(self.vm, off=False)
             done = custody.conclude(self.store, ticket)
-        if (move.stage, done.stage) == (Stage.GIVEN, Stage.KEPT):
-            switch(self.vm, off=False)
+        if returns:
+            retry_start(self.vm)
         return done
 
     def step(self, params: Object) -> Move | None:

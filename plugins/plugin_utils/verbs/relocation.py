@@ -172,7 +172,7 @@ def _welcome(run: Run, ticket: Move) -> Object:
     vm, offered, group = ticket.vm, ticket.details["variables"], run.text("group") or "vms"
     if group not in run.variables["groups"] and group != "vms":
         run.refuse("bad_choice", f"Nothing was changed: this inventory has no group {group}.", field="group")
-    if vm in run.group("all") and (vm not in run.group("vms") or run.of(vm, "vm_state") == "absent"):
+    if vm in run.variables["hostvars"] and (vm not in run.group("vms") or run.of(vm, "vm_state") == "absent"):
         run.refuse(
             "declared", f"Nothing was changed: this inventory has a {vm} that is absent, or no VM; remove it.", vm
         )

@@ -89,7 +89,7 @@ class Side:
 
     @contextmanager
     def holding(self, moment):
-        """Let the next VM that arrives here stop at a moment. Yield a function that waits for that, and names the node."""
+        """Let the next VM that arrives here stop at a moment. Yield what waits for that, and returns the node."""
         usual = self.machines.run(self.nodes[0], f"cat {LAUNCHER}")
         call = "    sys.exit(main())"
         held = usual.replace(call, HOLD.format(held=HELD, moment=MOMENTS[moment]) + call)

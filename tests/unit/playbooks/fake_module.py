@@ -44,6 +44,7 @@ class World:
         node["hostname"] = self.state["names"].get(self.host, self.host)
         node["in_memory"] = self.host in self.state.get("in_memory", [])
         node["images"] = self.state.get("images") if images else None
+        node |= self.state.get("facts", {})
         node["pools"] = self.state.get("pools", {}).get(self.host) if images else None
         return {"ansible_facts": {"cairn_node": node}}
 
@@ -167,6 +168,14 @@ class World:
 
     def vm_copy_choice(self, keep: bool = False, **_options: Any) -> Object:
         return {"changed": keep, "copies": self.state["copies"].get(self.host, [])}
+
+    def vm_send(self, **_options: Any) -> Object:
+        return dict(self.state["sent"].pop(0))
+
+    def vm_receive(self, place: Object | None = None, **_options: Any) -> Object:
+        if place and self.check:
+            return dict(self.state["trials"].get(self.host, {"stage": "arriving", "ticket": ""}))
+        return dict(self.state["received"].pop(0))
 
     def bridge(self, **_options: Any) -> Object:
         return {"changed": True, "bridges": [{"interrupts": True}], "diff": {"after": {"lan": {}}}}

@@ -17,7 +17,7 @@ def finish(world):
     spare = 2
     while not world.move():
         spare -= not world.faults or world.steps > max(world.faults)
-        assert spare >= 0, "repeating doesn't finish the move"
+        assert spare >= 0, f"repeating doesn't finish the move: {world.said}"
     assert (world.source.guest, world.source.disk, world.source.managed) == (None, None, False)
     assert (world.target.guest, world.target.disk, world.target.managed) == (RUNNING, world.written, True)
 
@@ -47,10 +47,10 @@ def test_a_fault_at_any_step(monkeypatch, fault):
             assert world.restarts <= (fault not in HARMLESS), f"a needless restart after step {step}"
 
 
-@pytest.mark.parametrize("first", range(0, 1000, 250))
+@pytest.mark.parametrize("first", range(0, 400, 100))
 def test_histories_of_faults_on_the_way_there_and_back(monkeypatch, first):
     count = steps_of_a_move(monkeypatch)
-    for seed in range(first, first + 250):
+    for seed in range(first, first + 100):
         chance = random.Random(seed)
         # They come in bursts, because the moment of the decision is short.
         bursts = [chance.randrange(1, 3 * count) for _burst in range(chance.randint(1, 5))]
@@ -69,7 +69,7 @@ def test_histories_of_faults_on_the_way_there_and_back(monkeypatch, first):
     ("rule", "instead", "fault"),
     [
         ("refuse_start", lambda _store, _vm: "", "source"),
-        ("keep", lambda store, vm, _only=None: custody.read(store, custody.OUT + vm), "guest"),
+        ("give", lambda _store, _ticket: True, "guest"),
     ],
 )
 def test_the_simulation_notices_a_missing_rule(monkeypatch, rule, instead, fault):

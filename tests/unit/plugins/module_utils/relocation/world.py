@@ -6,7 +6,6 @@ Whatever touches one of these, or a store, is a step: the guest writes, and a fa
 from __future__ import annotations
 
 from contextlib import contextmanager, nullcontext, suppress
-from dataclasses import replace
 from types import SimpleNamespace
 
 from ansible_collections.cairn.hci.plugins.module_utils.operations import custody
@@ -53,7 +52,7 @@ class Side:
     def __init__(self, world, name):
         self.world, self.name, self.records = world, name, Store(world)
         self.guest = self.disk = self.gate = None
-        self.managed = self.off = False
+        self.managed = self.off = self.claimed = False
         self.connection = SimpleNamespace(cluster_id=lambda: name)
 
     def __getitem__(self, _pool):
@@ -74,6 +73,17 @@ class Side:
         self.disk = None
 
     acquire = release = unassign = lambda _self, _name: None
+
+    @contextmanager
+    def claim(self):
+        """A run that would have to wait for another is given up."""
+        if self.claimed and self.world.nested:
+            raise ResourceError("it waits")
+        before, self.claimed = self.claimed, True
+        try:
+            yield
+        finally:
+            self.claimed = before
 
     def fail_over(self):
         """Do what Pacemaker and the agent do for a VM that should run."""
@@ -110,14 +120,17 @@ class Departure(sender.Departure):
     """The source's libvirt. It resumes the guest after any failure, until the target has answered Finish."""
 
     def run(self):
-        world = self.store.world
-        own, other = world.source, world.target
+        with self.store.world.source.claim():
+            self.migrate(self.store.world)
+
+    def migrate(self, world):
+        own, other, boots = world.source, world.target, world.restarts
         self.line.ask = lambda call, _seconds=None, **arguments: world.call(call, arguments)
         try:
             self.check(None)
             self.line.ask("prepare", cookie="", running=True)
             world.step()
-            if own.guest != RUNNING or other.guest != PARTIAL:
+            if (own.guest, other.guest, world.restarts) != (RUNNING, PARTIAL, boots):
                 raise ResourceError("the copy has failed")
             own.guest, other.disk = PAUSED, own.disk
             self.line.finish("", cancelled=False)
@@ -158,7 +171,7 @@ class World:
 
     def __init__(self, patch, faults):
         self.faults, self.steps, self.restarts, self.written = dict(faults), 0, 0, 1
-        self.tickets, self.nested, self.linked, self.copying = [], False, True, False
+        self.tickets, self.nested, self.linked, self.said = [], False, True, []
         self.here, self.source, self.target = None, Side(self, "east"), Side(self, "west")
         self.source.guest, self.source.disk, self.source.managed = RUNNING, 1, True
         MemoryStore.put(self.source.records, registry.OBJECT, {VM: XML})
@@ -179,6 +192,7 @@ class World:
 
         patch.setattr(send.Source, "offer", offer)
         patch.setattr(send.Source, "describe", lambda *_arguments: described)
+        patch.setattr(send, "retry_start", str)
         patch.setattr(send, "switch", lambda _vm, off: setattr(self.here, "off", off))
         for name, value in {
             "Departure": Departure,
@@ -207,15 +221,13 @@ class World:
         def discard_copy(_connection, _vm):
             self.here.guest = None if self.here.guest in (PARTIAL, COMPLETE) else self.here.guest
 
-        def start_gate(*_command):
-            now = custody.amend(
-                self.here.records, f"in/{VM}", lambda now: replace(now, details=now.details | {"port": 1})
-            )
+        def start_gate(*command):
+            now = custody.announce(self.here.records, *command[-2:], 1)
             self.here.gate = gate.Gate(self.here, self.here.records, now)
 
         replaced = {
             copy: {"resume": resume, "discard_copy": discard_copy, "reach": lambda _node: NOTHING},
-            receive: {"Arrival": Arrival, "run": start_gate, "refuse_foreign": lambda _ticket: None},
+            receive: {"Arrival": Arrival, "run": start_gate, "check_certificate": lambda _ticket: None},
             gate: {"connect": lambda _uri: None, "Daemon": lambda _seconds: Daemon(self)},
             copy.steps: {"perform": perform},
             copy.cli: {"configuration": lambda: None},
@@ -224,8 +236,8 @@ class World:
         }
         for module in (copy, receive):
             replaced[module]["output"] = lambda *_command: setattr(self.here, "gate", None)
-        for module in (copy, send):
-            patch.setattr(module, "claim", lambda _vms: nullcontext())
+        for module in (copy, send, receive):
+            patch.setattr(module, "claim", lambda _vms: self.here.claim())
         for module, names in replaced.items():
             for name, value in names.items():
                 patch.setattr(module, name, value)
@@ -265,8 +277,7 @@ class World:
             self.linked = False
         elif fault == "cancel there":
             self.play("receive", {})
-        elif fault == "cancel" and not self.copying:
-            # A copy has the VM's claim, for which this waits.
+        elif fault == "cancel":
             self.play(SEND, {"cancel": True})
         elif fault == "replay":
             for ticket in list(self.tickets):
@@ -323,15 +334,14 @@ class World:
 
     def play(self, playbook, answers):
         """Do what send.yml or receive.yml does."""
-        before, self.copying = self.copying, self.copying or (playbook == SEND and "ticket" in answers)
-        with self.inside(self.source if playbook == SEND else self.target), suppress(Killed, ResourceError):
-            try:
+        try:
+            with self.inside(self.source if playbook == SEND else self.target):
                 done = (self._send if playbook == SEND else self._receive)(answers)
-            finally:
-                self.copying = before
-            self.tickets += [done["ticket"]] if playbook == SEND and done["ticket"] else []
-            return done
-        return None
+        except (Killed, ResourceError) as error:
+            self.said.append(f"{self.steps} {playbook}: {error!r}")
+            return None
+        self.tickets += [done["ticket"]] if playbook == SEND and done["ticket"] else []
+        return done
 
     def move(self):
         """Run the command once, with a link that works at first. Return whether it has succeeded."""

@@ -128,9 +128,10 @@ def test_a_vm_that_arrives_is_planned_like_a_new_one_with_empty_disks(cluster):
 
 
 def test_the_target_checks_its_pools_networks_and_quotas(cluster):
-    arrive(cluster, network="dmz")
-    assert [word for word in ("old", "dmz") if word not in " ".join(cluster.errors())] == []
-    cluster.groups["vms"].remove("new1")
+    for answers, lacking in (({}, "old"), ({"pool": "vms", "network": "dmz"}, "no node has dmz")):
+        arrive(cluster, **answers)
+        assert lacking in " ".join(cluster.errors())
+        cluster.groups["vms"].remove("new1")
     arrive(cluster, pool="vms")
     cluster.groups["shop"], cluster.nodes["preflight_quotas"] = ["new1"], {"shop": {"memory": "512MiB"}}
     assert "quota" in " ".join(cluster.errors())
