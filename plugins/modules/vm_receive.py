@@ -73,8 +73,11 @@ declared:
 """
 
 from ansible_collections.cairn.hci.plugins.module_utils.module import acting, run
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.vm import Vms
 from ansible_collections.cairn.hci.plugins.module_utils.relocation.receive import receive
 
+# What the step calls. Ansible only sends a node the code that a module imports.
+RESOURCES = (Vms,)
 PLACE = {
     "address": {"type": "str", "required": True},
     "step": {"type": "dict", "required": True},

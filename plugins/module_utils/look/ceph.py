@@ -25,6 +25,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.rbd import lock as rbd_l
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import report as rbd_report
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephConnection
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import home_pool
 
 # The facts of the cluster on a node that can't ask it.
 NO_CLUSTER = rbd_report.NOTHING
@@ -43,7 +44,13 @@ def can_ask(conf: str) -> bool:
 
 def contents(*, objects: bool) -> Object:
     """Return the images, and what the registry says of the VMs; with `objects`, also what the roles compare."""
-    return rbd_report.report(lambda cluster, pools: interfaces(CephConnection(cluster), pools), objects=objects)
+
+    def of_vms(cluster: Cluster, with_images: set[str]) -> Object:
+        # The home has the records, even if all disks are in other pools, or the last VM has just left.
+        stores, home = CephConnection(cluster), home_pool()
+        return interfaces(stores, with_images | ({home} if home and home in stores.homes() else set()))
+
+    return rbd_report.report(of_vms, objects=objects)
 
 
 def stale_locks(params: Object, where: Mapping[str, str | None]) -> list[Object]:

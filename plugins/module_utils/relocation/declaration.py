@@ -21,7 +21,7 @@ def pinned(variables: Object, offer: Object, addresses: str) -> Object:
 
     `addresses` is the note with those from pools.
     """
-    now, leased = to_dict(parsed(offer["guest"])), json.loads(addresses)
+    now, leased = to_dict(parsed(offer["definition"])), json.loads(addresses)
     written = {one.get("name") or f"disk{at}": one for at, one in enumerate(variables.get("vm_disks") or [])}
     nics = variables.get("vm_nics") or []
     declared = written.keys() or ({"disk0"} if variables.get("vm_image") else set())

@@ -51,11 +51,11 @@ def processor_faults(connection: object, guest: str, source: Object) -> Iterator
     root = ET.fromstring(guest)
     here, element = cpu.Processor(connection, root.get("type")), root.find("cpu")
     itself = element is not None and element.get("mode") in cpu.PASSED_THROUGH
-    if (wanted := source["own"] if itself else source["guest"]) and not here.accepts(wanted):
+    if (wanted := str(source.get("own" if itself else "guest") or "")) and not here.accepts(wanted):
         yield f"it lacks features of the guest's CPU, {cpu.model_of(wanted)}; restart the VM with an older vm_cpu_model"
     elif itself and cpu.model_of(wanted) != cpu.model_of(here.cpu):
         yield f"the guest has the processor itself, a {cpu.model_of(wanted)}; restart it with a vm_cpu_model"
-    if cpu.depends_on_qemu(root) and here.reports_topology != source["reports_topology"]:
+    if cpu.depends_on_qemu(root) and here.reports_topology != source.get("reports_topology"):
         yield "several vCPUs in one socket don't migrate between Debian 12 and 13; restart it with vm_hardware: 3"
 
 
@@ -72,10 +72,11 @@ class Arrival:
         self.guest, self.definition = (
             machine.settled(ticket.details[part], self.spec, places) for part in ("guest", "definition")
         )
-        self.now, sizes = to_dict(machine.parsed(self.guest)), ticket.details["sizes"]
-        self.sizes = {
-            f"{pool}/{name}": sizes[name] for name, pool in machine.volumes(machine.parsed(self.guest)).items()
-        }
+        root, sizes = machine.parsed(self.guest), ticket.details["sizes"]
+        self.now = to_dict(root)
+        self.sizes = {f"{pool}/{name}": sizes.get(name) for name, pool in machine.volumes(root).items()}
+        if not all(isinstance(size, int) and size > 0 for size in self.sizes.values()):
+            raise ResourceError(f"The ticket lacks the size of a disk of {self.vm}; make a new one.")
 
     def node_faults(self) -> Iterator[str]:
         """Yield why this node can't run the guest now."""

@@ -28,7 +28,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import
 from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import IN, OUT, Move, Stage
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_power, cli, moves, progress, registry
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ADDRESSES
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ADDRESSES, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.relocation import declaration, machine, tunnel
 from ansible_collections.cairn.hci.plugins.module_utils.relocation.sender import Departure, Small
@@ -80,14 +80,14 @@ class Source:
         elif snapshots:
             warn(f"{self.vm}: {', '.join(one['name'] for one in snapshots)} will go to the trash with its old disks.")
         for path in paths:
+            if self.storage[split(path)[0]].is_filling(split(path)[1]):
+                yield f"{path} is still being restored or imported; wait for that."
+                continue
             with self.storage.volume(path, read_only=True, domain=domain) as volume:
                 if volume.is_mirrored():
                     yield f"{path} is mirrored; use playbooks/vm/demote.yml, or set vm_mirror: false and run site.yml."
                 if clones := [clone for snapshot in volume.snapshots() for clone in volume.clones(snapshot)]:
                     yield f"{', '.join(clones)} need the data of {path}; remove these clones, or flatten them."
-            pool, _slash, name = path.partition("/")
-            if self.storage[pool].is_filling(name):
-                yield f"{path} is still being restored or imported; wait for that."
 
     def describe(self, domain: Any) -> Object:
         """Return what the target needs of a guest. Raise ResourceError with all that can't go along."""

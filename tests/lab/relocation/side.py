@@ -80,7 +80,7 @@ class Side:
 
     def records(self):
         """Return the records on this cluster's disks."""
-        return json.loads(self.ask("python3 -", READ.format(pool=self.pool)) or "[]")
+        return json.loads(self.ask("timeout 60 python3 -", READ.format(pool=self.pool)) or "[]")
 
     def await_records(self, more_than):
         """Wait until the guest writes here, and return its records."""

@@ -38,6 +38,7 @@ def build(lab, change):
 def as_east(tree):
     for name in OF_ONE_SERVER:
         del tree["nodes"]["vars"][name]
+    tree["nodes"]["vars"]["network_storage"] = {"interface": "eno2", "cidr": "10.95.1.0/24"}
     for number in (1, 2, 3):
         bmc = {"address": "10.95.0.1", "port": 6230 + number, "user": "admin", "password": f"Power-of-east{number}"}
         tree["nodes"]["hosts"][f"east{number}"] = {"ansible_host": f"10.95.0.1{number}", "ha_bmc": bmc}

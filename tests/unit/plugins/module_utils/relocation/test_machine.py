@@ -105,7 +105,7 @@ def test_a_declaration_that_would_change_the_guest_is_refused():
 
 
 def test_the_variables_have_what_the_old_cluster_has_chosen():
-    offer = {"guest": XML, "sizes": {"db1.disk0": 3 << 30}}
+    offer = {"definition": XML, "sizes": {"db1.disk0": 3 << 30}}
     written = {"vm_image": "debian", "vm_nics": [{"name": "lan", "network": "lan"}], "vm_priority": 3}
     found = declaration.pinned(written, offer, '{"lan": "192.0.2.7"}')
     assert found["vm_disks"] == [{"name": "disk0", "pool": "vms", "size": "3GiB"}]
