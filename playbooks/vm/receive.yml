@@ -104,4 +104,5 @@
       vars:
         ticket_done: "{{ receive_done }}"
         ticket_for: send
-        ticket_lines: "{{ [_received.said] + (({_asked.vm: _received.new} | cairn.hci.inventory_lines(_received.group)).splitlines() if _received.new else []) }}"
+        ticket_lines: >-
+          {{ [_received.said] + (({_asked.vm: _received.new} | cairn.hci.inventory_lines(_received.group)).splitlines() if _received.new else []) }}
