@@ -48,6 +48,7 @@ action_groups:
     - cib_info
     - cloud_init_seed
     - cloud_init_seed_info
+    - cluster_move
     - cluster_node
     - cluster_node_info
     - config_file
@@ -120,7 +121,9 @@ action_groups:
     - vm_migration
     - vm_pair
     - vm_power
+    - vm_receive
     - vm_rename
+    - vm_send
     - vm_snapshot
     - vm_snapshot_info
     - vm_steps

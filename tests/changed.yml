@@ -118,6 +118,7 @@ also:
       - plugins/{action/recovery,plugin_utils/bootstrap/inventory_folder}.py
       - plugins/module_utils/{backup/{job,manifests,restic},mirror/{guard,record,vm},restore/repository,snapshot/{records,take}}.py
       - plugins/module_utils/pools/{mirrored,stored}/table.py
+      - plugins/module_utils/{operations/custody,relocation/ticket}.py
 
 # Only the first row that has a file counts, so narrow rows stand before wide ones. Name the one suite that proves the code best.
 # After these rows, tests/lab/NAME and molecule/NAME select test-NAME.

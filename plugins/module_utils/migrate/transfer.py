@@ -15,7 +15,7 @@ from __future__ import annotations
 import os
 import re
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import closing, suppress
 from threading import Event, Thread
 from typing import Any
@@ -242,7 +242,7 @@ class Transfer:
         copy = marked(xml, running=record.running, disks=disks.to_text(local))
         return self._options(copy, streams, [one.target for one in local])
 
-    def _options(self, xml: str, streams: int, targets: list[str]) -> tuple[int, Object]:
+    def _options(self, xml: str, streams: int, targets: Sequence[str] = ()) -> tuple[int, Object]:
         """Return libvirt's flags and parameters. A guest that writes faster than it is copied is slowed down."""
         libvirt, address = binding(), self.settings["address"]
         flags = libvirt.VIR_MIGRATE_LIVE | libvirt.VIR_MIGRATE_PEER2PEER | libvirt.VIR_MIGRATE_TLS
@@ -257,7 +257,7 @@ class Transfer:
         if targets:
             # Synchronous, or the copy might never catch up with a guest that writes a lot.
             flags |= libvirt.VIR_MIGRATE_NON_SHARED_DISK | libvirt.VIR_MIGRATE_NON_SHARED_SYNCHRONOUS_WRITES
-            parameters[libvirt.VIR_MIGRATE_PARAM_MIGRATE_DISKS] = targets
+            parameters[libvirt.VIR_MIGRATE_PARAM_MIGRATE_DISKS] = list(targets)
         return flags, parameters
 
     def _follow(self) -> bool:

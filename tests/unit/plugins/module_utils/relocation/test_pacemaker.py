@@ -106,7 +106,7 @@ class Pools(SimpleNamespace):
         ({"memory": "4TiB"}, "the VM needs"),
         ({"free": 1 << 20}, "the pool fast has 1 MiB left"),
         ({"volumes": ["web1.root"]}, "there is another fast/web1.root"),
-        ({"size": 9 << 20}, "grow that to 12MiB"),
+        ({"size": (8 << 20) - 512}, "grow that to 8MiB"),
         ({"size": "large"}, "lacks the size"),
         ({"cpu": "<cpu><model>Future</model></cpu>"}, "lacks features of the guest's CPU, Future"),
         ({"registry": {"old1": XML}}, "the same UUID as old1"),
