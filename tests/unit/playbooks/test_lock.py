@@ -13,12 +13,13 @@ from .conftest import PLAYBOOKS, Play
 
 NODES = {"nodes": {"hosts": {"node1": None, "node2": None}}}
 # power.yml is one step of one node, which can wait for no other run. Backups have locks of their own.
-# bootstrap.yml and xcp.yml run site.yml.
+# bootstrap.yml and xcp.yml run site.yml, and move_to_cluster.yml runs send.yml and receive.yml.
 OTHERS = {
     "awx.yml",
     "bootstrap.yml",
     "xcp.yml",
     "vm/backup.yml",
+    "vm/move_to_cluster.yml",
     "vm/power.yml",
     "status.yml",
     "support.yml",
