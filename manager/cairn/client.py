@@ -51,6 +51,8 @@ from cairn.models import (
     Load,
     Login,
     Loss,
+    Move,
+    MoveOrder,
     NetworkEdit,
     NetworkPart,
     Networks,
@@ -502,6 +504,14 @@ class Cairn:
     def search(self, text: str = "") -> list[ListedVm]:
         """Return the VMs of all clusters, or those with some words in their name, address, node, cluster or groups."""
         return self._get(list[ListedVm], "search", text=text)
+
+    def start_move(self, order: MoveOrder) -> Move:
+        """Begin to move a running VM to another cluster, or to finish that."""
+        return self._send(Move, "moves", order)
+
+    def move(self, move: str) -> Move:
+        """Return how far a move is."""
+        return self._get(Move, f"moves/{move}")
 
     def add_cluster(self, name: str, address: ClusterAddress) -> Introduction:
         """Show another cluster. Its manager must then be given a trust with the hash that this returns."""

@@ -933,6 +933,16 @@ class Step(BaseModel):
     effects: list[Effect] = []
 
 
+class Handover(BaseModel):
+    """What a step of a move between clusters ends with."""
+
+    vm: str
+    stage: str
+    ticket: str = ""  # for the next step, in the other cluster
+    variables: dict[str, Any] = {}  # of a VM that has arrived, and that the inventory lacks
+    group: str = "vms"
+
+
 class Run(BaseModel):
     """One run of a playbook."""
 
@@ -956,6 +966,7 @@ class Run(BaseModel):
     page: bool = Field(default=False, description="Whether the run has written a page to keep, as the self-test does")
     upkeep: bool = Field(default=False, description="Whether it only updates what follows from changed VMs or users")
     waits: str = ""  # for what, such as "the migration of web1 (alice, on node2)"; it can be cancelled meanwhile
+    handover: Handover | None = None
 
 
 class Task(BaseModel):
@@ -1194,3 +1205,43 @@ class ListedVm(BaseModel):
     groups: list[str] = []
     elsewhere: str = ""
     mirror: Mirror | None = None
+
+
+class MoveOrder(BaseModel, extra="forbid", strict=True):
+    """A running VM should move to another cluster. Its networks and pools keep their names unless this has others."""
+
+    vm: str = Field(min_length=1, max_length=200)
+    to: str
+    source: str = ""  # by default, the manager's own cluster
+    network: str = ""  # for all interfaces that `networks` leaves out
+    networks: dict[str, str] = {}  # the new one for each old one
+    pool: str = ""
+    pools: dict[str, str] = {}
+    group: str = ""  # of the other inventory
+    check: bool = False  # only ask both clusters
+    cancel: bool = False  # delete the copy of an unfinished move instead
+
+
+class MoveStep(BaseModel):
+    """One run of a move, in one of its clusters."""
+
+    cluster: str
+    title: str
+    run: str = ""
+    state: RunState = RunState.QUEUED
+    note: str = ""  # what it does now
+    stage: str = ""  # that it has reached
+
+
+class Move(BaseModel):
+    """An attempt to move a VM to another cluster. The same order finishes one that has failed."""
+
+    id: str
+    order: MoveOrder
+    author: str
+    state: RunState = RunState.RUNNING
+    started: datetime
+    ended: datetime | None = None
+    steps: list[MoveStep] = []
+    problems: list[Problem] = []
+    result: str = ""  # a sentence

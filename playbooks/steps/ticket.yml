@@ -10,7 +10,12 @@
 - name: Keep the ticket with the job
   ansible.builtin.set_stats:
     data:
-      cairn_move: {stage: "{{ ticket_done.stage }}", ticket: "{{ ticket_done.ticket }}"}
+      cairn_move:
+        vm: "{{ _asked.vm }}"
+        stage: "{{ ticket_done.stage }}"
+        ticket: "{{ ticket_done.ticket }}"
+        variables: "{{ _received.new | default({}) }}"
+        group: "{{ _received.group | default('vms') }}"
     aggregate: false
 
 - name: Write the ticket to a file

@@ -280,7 +280,7 @@ verbs:
     page: vms/other-cluster
     role: change
     whole: true
-    done: "A step of a move from another cluster"
+    done: "{vm}: a step of its move from another cluster"
     questions:
       - {name: ticket, title: Ticket, help: The latest one of the other cluster.}
       - {name: network, title: Network, help: For all interfaces that have no other choice. The default has the old name.}
@@ -288,7 +288,7 @@ verbs:
       - {name: pool, title: Pool, help: For all disks that have no other choice. The default has the old name.}
       - {name: pools, title: A pool for each old one, help: 'As JSON, such as {"vms": "fast"}.', advanced: true}
       - {name: group, title: Group, help: "A group of the inventory for the VM, such as a tenant's. Its quota counts.", advanced: true}
-      - {name: vm, title: VM, help: Only needed to cancel., advanced: true}
+      - {name: vm, title: VM, help: Only needed to cancel., instead: A VM, advanced: true}
       - {name: cancel, title: Delete the copy of that VM, type: bool, default: false, help: Only if it has never run here., advanced: true}
       - *lock
 

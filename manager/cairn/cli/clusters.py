@@ -18,13 +18,14 @@ from cairn.cli.show import say
 from cairn.cli.users import secret
 from cairn.client import Cairn, fingerprint_of
 from cairn.errors import Forbidden, Missing, Refused
-from cairn.models import CLUSTER_NAME, ClusterAddress, ClusterOverview, ListedVm, Reach, Role, Trust
+from cairn.models import CLUSTER_NAME, UNDER_WAY, ClusterAddress, ClusterOverview, ListedVm, Move, MoveOrder, Reach, Role, Trust
 
 FIRST_ANSWER_SECONDS = 30
 app = typer.Typer(help="Other clusters that this manager shows, and those that it trusts.", no_args_is_help=True)
 Name = Annotated[str, typer.Argument(metavar="NAME")]
 KnownAs = Annotated[str, typer.Option("--as", help="What the other cluster and its history call this one.")]
 Most = Annotated[Role | None, typer.Option(help="The most that anybody may do through the trust; at first, look.")]
+Mapped = Annotated[list[str] | None, typer.Option(metavar="[OLD=]NEW", help="Another name there; can be repeated.")]
 Only = Annotated[list[str] | None, typer.Option("--user", help="Only this user may come; can be repeated.")]
 
 
@@ -38,6 +39,39 @@ def list_clusters() -> list[ClusterOverview]:
 def vms(text: Annotated[list[str] | None, typer.Argument(metavar="WORD...")] = None) -> list[ListedVm]:
     """List the VMs of all clusters, or those with some words in their name, address, node, cluster or groups."""
     return connect().search(" ".join(text or []))
+
+
+@command(app, "move")
+def move(
+    vm: Annotated[str, typer.Argument(metavar="VM")],
+    *,
+    to: Annotated[str, typer.Option(help="The cluster to which it moves.")],
+    source: Annotated[str, typer.Option("--from", help="The cluster that has it; by default, this one.")] = "",
+    network: Mapped = None,
+    pool: Mapped = None,
+    group: Annotated[str, typer.Option(help="Its group in the other inventory.")] = "",
+    check: Annotated[bool, typer.Option("--check", help="Only ask both clusters.")] = False,
+    cancel: Annotated[bool, typer.Option("--cancel", help="End an unfinished move instead.")] = False,
+) -> Move:
+    """Move a running VM with its disks to another cluster. After a failure, the same command finishes the move."""
+    (every_network, networks), (every_pool, pools) = _mapping(network), _mapping(pool)
+    order = MoveOrder(vm=vm or " ", to=to, source=source, group=group, check=check, cancel=cancel)
+    chosen = {"network": every_network, "networks": networks, "pool": every_pool, "pools": pools}
+    cairn, shown = connect(), 0
+    now = cairn.start_move(order.model_copy(update=chosen))
+    while now.state in UNDER_WAY:
+        time.sleep(1)
+        now = cairn.move(now.id)
+        for step in now.steps[shown:]:
+            say(f"{step.cluster}: {step.title}")
+        shown = len(now.steps)
+    return now
+
+
+def _mapping(given: list[str] | None) -> tuple[str, dict[str, str]]:
+    """Return the new name for all, and those for single old ones."""
+    pairs = {old: new for old, _sign, new in (one.rpartition("=") for one in given or ())}
+    return pairs.pop("", ""), pairs
 
 
 @command(app, "add")

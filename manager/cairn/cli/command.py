@@ -14,7 +14,7 @@ from pydantic_core import to_jsonable_python
 
 from cairn.cli.show import out, say, show
 from cairn.errors import Forbidden, NotLoggedIn, Refused, Unavailable
-from cairn.models import Delivery, DeliveryCode, Run, RunState
+from cairn.models import Delivery, DeliveryCode, Move, Run, RunState
 
 FAILED, REFUSED, UNREACHABLE, FORBIDDEN = 1, 3, 4, 5  # 0 is done, 2 wrong usage
 ERRORS: dict[type[Refused], int] = {Unavailable: UNREACHABLE, Forbidden: FORBIDDEN, NotLoggedIn: FORBIDDEN}
@@ -43,7 +43,7 @@ def command(
                 out.out(json.dumps(to_jsonable_python(result), indent=2, ensure_ascii=False))
             elif result is not None:
                 show(result)
-            if isinstance(result, Run) and result.state in ENDS and not cancels:
+            if isinstance(result, Run | Move) and result.state in ENDS and not cancels:
                 raise typer.Exit(ENDS[result.state])
             several = result if isinstance(result, list) else []
             if any(isinstance(one, Delivery) and one.code != DeliveryCode.TAKEN for one in several):

@@ -22,6 +22,7 @@ from cairn.models import (
     Level,
     ListedVm,
     Loss,
+    Move,
     NetworkPart,
     Networks,
     Newcomer,
@@ -366,6 +367,10 @@ def _listed(found: list[ListedVm]) -> Table:
     return table("VM,Cluster,State,Node,Address,Mirror", rows)
 
 
+def _moved(found: Move) -> Group:
+    return Group(*(Text(_printable(one.text), "yellow") for one in found.problems), Text(found.result))
+
+
 def _printable(text: str) -> str:
     """Return another cluster's text without what would control the terminal."""
     return "".join(filter(str.isprintable, text))
@@ -374,6 +379,7 @@ def _printable(text: str) -> str:
 VIEWS: dict[type, Callable[[Any], RenderableType]] = {
     Account: lambda one: _accounts([one]),
     Answer: answer,
+    Move: _moved,
     Change: change,
     Loss: loss,
     Networks: networks,

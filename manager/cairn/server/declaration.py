@@ -47,7 +47,8 @@ def declaration(parts: Manager, name: str) -> Declaration:
         raise Conflict(f"The inventory has {name} already.")
     if vm is None:
         raise Missing(f"There is no VM {name}.")
-    if (wanted := _printed(parts, name)) is not None:
+    if run := _maker(parts, name):
+        wanted = dict(hosts_of(run)[name] or {})
         secret = [key for key in PRIVATE if wanted.pop(key, None)]
         remarks = [f"{names(secret)} may have passwords, so no run shows it; push it to the inventory."] * bool(secret)
     else:
@@ -56,8 +57,9 @@ def declaration(parts: Manager, name: str) -> Declaration:
             f"The manager has not made {name}, so these are the settings that libvirt has. Check what would change."
         ]
     power = {VmState.STOPPED: "stopped", VmState.PAUSED: "paused"}.get(vm.state, "running")
-    settings = inherited(parts.inventory).own(wanted | {"vm_power": power})
-    return Declaration(Edit(host=name, new=True, settings=settings), remarks)
+    group = run.handover.group if run and run.handover else "vms"
+    settings = inherited(parts.inventory, group).own(wanted | {"vm_power": power})
+    return Declaration(Edit(host=name, new=True, group=group, settings=settings), remarks)
 
 
 def declare(parts: Manager, name: str, user: User) -> tuple[Change, list[str]]:
@@ -73,6 +75,8 @@ def hosts_of(run: Run) -> dict[str, dict[str, Any]]:
     """Return the VMs with their variables that a run has made and asks to be added to the inventory."""
     if (run.state != RunState.DONE and run.verb != BATCH) or run.check or run.change:
         return {}
+    if run.handover:
+        return {run.handover.vm: run.handover.variables} if run.handover.variables else {}
     _before, found, lines = run.table.partition("\nvms:\n")
     try:
         return dict(plain(load(found + lines))["vms"]["hosts"]) if found else {}
@@ -80,12 +84,12 @@ def hosts_of(run: Run) -> dict[str, dict[str, Any]]:
         return {}
 
 
-def _printed(parts: Manager, name: str) -> dict[str, Any] | None:
-    """Return the variables that the last run has printed for a VM, unless the inventory has had it since."""
+def _maker(parts: Manager, name: str) -> Run | None:
+    """Return the last run that has printed variables for a VM, unless the inventory has had it since."""
     run = next((run for run in parts.runs.list(limit=RUNS) if name in hosts_of(run)), None)
     if run is None or any(change.at > run.queued for change in parts.inventory.log(name, limit=1)):
         return None
-    return dict(hosts_of(run)[name] or {})
+    return run
 
 
 def described(vm: Vm, options: Mapping[str, Any] | None) -> dict[str, Any]:

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Annotated, cast
 
 from fastapi import Depends
 from fastapi.requests import HTTPConnection
 
 if TYPE_CHECKING:
+    from cairn.models import Move
     from cairn.server.changes import Changes
     from cairn.server.cluster import Cluster
     from cairn.server.inventory import Inventory
@@ -36,6 +37,7 @@ class Manager:
     uploads: Uploads
     shells: Shells
     peers: Peers
+    moves: dict[str, Move] = field(default_factory=dict)
 
 
 def manager(connection: HTTPConnection) -> Manager:

@@ -19,7 +19,7 @@ from cairn.server.access.scope import check_vm
 
 CLOSED = "Only users of the whole cluster may see this. You see your own VMs."
 # What would outlast the trust or reach a third cluster, for those who come through another manager.
-NOT_FOR_VISITORS = re.compile(r"\w+ (/api/v1)?/(clusters|grafana|logout|me|tokens|trusts|users/me/.*)(/.*)?")
+NOT_FOR_VISITORS = re.compile(r"\w+ (/api/v1)?/(clusters|grafana|logout|me|moves|tokens|trusts|users/me/.*)(/.*)?")
 ONLY_DIRECTLY = "This can't be done through another manager. Log in to this cluster's own."
 
 # The first value in these addresses names VMs or a group, which must be the tenant's. A part is called by its name.

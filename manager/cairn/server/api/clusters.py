@@ -6,8 +6,8 @@ from typing import Annotated
 
 from fastapi import APIRouter, Depends, Path, Query, Request, Response
 
-from cairn.models import ClusterAddress, ClusterOverview, Introduction, ListedVm, Parting, Role, Trust, User
-from cairn.server import trusts
+from cairn.models import ClusterAddress, ClusterOverview, Introduction, ListedVm, Move, MoveOrder, Parting, Role, Trust, User
+from cairn.server import moves, trusts
 from cairn.server.access import CurrentUser, require
 from cairn.server.manager import Parts
 from cairn.server.overview import Overview, glance
@@ -47,6 +47,24 @@ async def add_cluster(name: Name, address: ClusterAddress, parts: Parts, user: A
 async def remove_cluster(name: Name, parts: Parts, user: Administrator) -> Parting:
     """Forget another cluster, and ask it to end its trust."""
     return await trusts.remove_cluster(parts, user, name)
+
+
+@router.post("/moves", status_code=202)
+def start_move(order: MoveOrder, request: Request, parts: Parts, user: CurrentUser) -> Move:
+    """Move a running VM to another cluster, or finish that. It needs the role change for the whole of both."""
+    return moves.begin(Overview(parts, user, request.state.secret), order)
+
+
+@router.get("/moves")
+def list_moves(request: Request, parts: Parts, user: CurrentUser) -> list[Move]:
+    """Return your moves since the manager has started, the last one first."""
+    return moves.moves_of(Overview(parts, user, request.state.secret))
+
+
+@router.get("/moves/{move}")
+def show_move(move: str, request: Request, parts: Parts, user: CurrentUser) -> Move:
+    """Return how far a move is."""
+    return moves.find(Overview(parts, user, request.state.secret), move)
 
 
 @router.get("/trusts")

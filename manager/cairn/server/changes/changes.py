@@ -99,9 +99,17 @@ class Changes:
             raise Conflict(f"{record.title}: this was never applied; discard it instead.")
         if record.users:  # It could bring back a password that has leaked, or lock everybody out.
             raise Conflict(f"{record.title}: this can't be reverted; change the user or the cluster again.")
+        if record.moved:
+            raise Conflict(f"{record.title}: it would run twice, here from its old disks; move it back instead.")
         run = self._run(record.run)
         begun = not run or run.state != RunState.CANCELED or bool(run.steps)
         return self._show(self._check(self.drafts.revert(record, user, empty_disks=empty_disks, begun=begun), user))
+
+    def let_go(self, vm: str, user: User) -> None:
+        """Remove the lines of a VM that has moved to another cluster."""
+        edit = Edit(host=vm, remove=True, settings={"vm_delete_disks": False})
+        record = self.drafts.edit([edit], user, f"{vm}: moved to another cluster")
+        self.apply(self.history.save(record.model_copy(update={"moved": True})).id, user)
 
     def _how(self, record: Record) -> tuple[str, dict[str, Any], dict[str, Any]]:
         """Return how to establish a change. A run for VMs includes the manager if it has to watch other ones."""

@@ -70,7 +70,7 @@ class Drafts:
             before, now = (self.inventory.declared(commit) for commit in (record.base, head))
             same = not any(differs(host, before, now) for host in hosts_of(record))
             new = self.edit(rebased(record.edits, before, now), user, record.title if same else None, head)
-        kept = record.model_dump(include={"id", "author", "at", "check", "overtaken", "strict"})
+        kept = record.model_dump(include={"id", "author", "at", "check", "overtaken", "strict", "moved"})
         return new.model_copy(update=kept)
 
     def _record(self, draft: Draft, title: str | None, user: User, *, pushed: bool = False) -> Record:

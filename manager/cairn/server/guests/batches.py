@@ -1,4 +1,4 @@
-"""Adds the VMs that an import from vCenter or ESXi has started to the inventory, in one change."""
+"""Adds the VMs that a run has brought from vCenter, ESXi or another cluster to the inventory, in one change."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ class Batches:
         """Look at each batch that has ended."""
         for run in self.parts.runs.list(limit=NEWEST_RUNS_SEARCHED):
             recent = run.ended is not None and run.ended + WAIT_FOR_UNREPORTED_VMS > datetime.now(UTC)
-            if run.verb == BATCH and recent and run.id not in self.done and self._adopt(run):
+            if (run.verb == BATCH or run.handover) and recent and run.id not in self.done and self._adopt(run):
                 self.done.add(run.id)
 
     def _adopt(self, run: Run) -> bool:

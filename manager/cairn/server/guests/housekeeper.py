@@ -13,6 +13,7 @@ from cairn.server.background import Background
 from cairn.server.declaration import declare
 from cairn.server.guests import images, imports
 from cairn.server.guests.batches import Batches
+from cairn.server.guests.departures import Departures
 from cairn.server.guests.removed import RemovedImages
 
 if TYPE_CHECKING:
@@ -45,6 +46,7 @@ class Housekeeper(Background):
         self.parts = parts
         self.removed = RemovedImages(parts)
         self.batches = Batches(parts)
+        self.departures = Departures(parts)
 
     async def _work(self) -> None:
         while True:
@@ -64,6 +66,7 @@ class Housekeeper(Background):
                 self.parts.uploads.remove(upload.id)
         self.removed.look()
         self.batches.look()
+        self.departures.look()
 
     def _is_over(self, upload: Upload) -> bool:
         runs = imports.runs_of(self.parts, upload)

@@ -30,6 +30,7 @@ class Record(BaseModel):
     edits: list[Edit] = []
     pushed: bool = False  # it may change more than its edits say
     users: bool = False  # it changes the manager's users, and nothing else
+    moved: bool = False  # it removes a VM that runs in another cluster now
     base: str = ""  # the commit that it was made from
     commit: str
     through: str = ""  # what to run instead of the commit: a VM is removed before its lines are

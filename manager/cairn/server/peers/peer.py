@@ -9,12 +9,13 @@ from contextlib import suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import cached_property
+from typing import TypeVar
 
-from pydantic import ValidationError
+from pydantic import BaseModel, TypeAdapter, ValidationError
 
 from cairn import __version__
-from cairn.errors import Unavailable
-from cairn.models import ClusterAddress, ListedVm, Reach, Summary
+from cairn.errors import Refused, Unavailable
+from cairn.models import ClusterAddress, ListedVm, Problems, Reach, Summary
 from cairn.server.background import Background
 from cairn.server.peers.glance import ROUTE, Glance
 from cairn.server.peers.link import Link
@@ -27,6 +28,7 @@ GLANCE_BYTES = 8 << 20
 OLDER = "Its manager is older, and can't be used from here. Upgrade it."
 REFUSES = "It doesn't trust this manager. Run 'cairn cluster add' again, or 'cairn cluster remove'."
 STRANGE = "This manager doesn't understand its answer. Bring both clusters to the same release."
+T = TypeVar("T")
 log = logging.getLogger(__name__)
 
 
@@ -83,11 +85,27 @@ class Peer(Background):
         """Return the header with which the other manager knows this one, and who asks through it."""
         return {"authorization": f"Bearer {visit.model_copy(update={'secret': self.secret}).token()}"}
 
-    async def ask(self, method: str, visit: Visit) -> tuple[int, bytes]:
-        """Ask the route that is only for managers. Return the status and the body."""
+    async def ask(self, method: str, visit: Visit, path: str = ROUTE, body: bytes | None = None) -> tuple[int, bytes]:
+        """Ask a route; by default, the one that is only for managers. Return the status and the body."""
         async with self.link.within(ANSWER_SECONDS):
-            answer = await self.link.open(method, ROUTE, self.credential(visit))
+            headers = self.credential(visit) | ({"content-type": "application/json"} if body else {})
+            answer = await self.link.open(method, path, headers, body)
             return answer.status_code, await self.link.read(answer, GLANCE_BYTES)
+
+    def call(self, visit: Visit, kind: type[T], path: str, posted: BaseModel | None = None) -> T:
+        """Use its API for a person, from a thread. Raise Refused with its problems."""
+        body = posted.model_dump_json().encode() if posted else None
+        asking = self.ask("POST" if body else "GET", visit, f"/api/v1/{path}", body)
+        try:
+            status, answer = asyncio.run_coroutine_threadsafe(asking, self._task.get_loop()).result()
+            if status < 300:
+                return TypeAdapter(kind).validate_json(answer)
+            texts = [one.text for one in Problems.model_validate_json(answer).problems]
+        except Unavailable as error:
+            status, texts = error.status, [str(error)]
+        except ValidationError:
+            status, texts = Unavailable.status, [STRANGE]
+        raise (Unavailable if status >= 500 else Refused)(*(f"{self.name}: {text}" for text in texts))
 
     async def look(self) -> None:
         """Learn how the other cluster is now."""

@@ -14,7 +14,7 @@ from typing import Any
 
 from pydantic import BaseModel
 
-from cairn.models import Problem, Run, RunState, Step
+from cairn.models import Handover, Problem, Run, RunState, Step
 from cairn.private import write_private
 from cairn.server.runs.former import effects_in
 from cairn.server.texts import without_logins
@@ -38,6 +38,7 @@ class Progress(BaseModel):
     steps: list[Step] = []
     problems: list[Problem] = []
     table: str = ""
+    handover: Handover | None = None
 
 
 class Folder:

@@ -10,7 +10,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
-from cairn.models import Effect, Problem, RunState, Step
+from cairn.models import Effect, Handover, Problem, RunState, Step
 from cairn.server.runs.differences import differences, looped, message, placements, waiting
 from cairn.server.runs.folder import Folder
 
@@ -134,7 +134,9 @@ class Recorder:
 
     def finish(self, data: Event) -> None:
         """Take in the statistics. A failure from which the playbook has recovered is no problem."""
-        self.progress.table = (data.get("artifact_data") or {}).get("cairn_cluster") or self.progress.table
+        kept = data.get("artifact_data") or {}
+        self.progress.table = kept.get("cairn_cluster") or self.progress.table
+        self.progress.handover = Handover.model_validate(kept["cairn_move"]) if "cairn_move" in kept else None
         if not data.get("failures") and not data.get("dark"):
             self.progress.problems = []
             for step in self.progress.steps:
