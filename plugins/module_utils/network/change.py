@@ -114,7 +114,10 @@ def rebuilt_vxlan(node: NodeNetwork, change: NetworkChange, wanted: Object) -> N
     if want is None or any(have[key] != want[key] for key in ("id", "local", "port")):
         change.deleted.add(device)
         return
-    for remote in set(have["remotes"]) - set(want["remotes"]):
+    there = {str(one["dst"]) for one in node.flood if one.get("ifname") == device and one.get("dst")}
+    if want.get("evpn"):  # The other entries are FRR's.
+        there &= set((network_networkd.read_vxlan(node.files, [device]) or have)["remotes"])
+    for remote in sorted(there - set(want["remotes"])):
         change.after.append(
             quote("bridge", "fdb", "delete", network_networkd.FLOOD, "dev", device, "dst", remote, "self")
         )

@@ -1,4 +1,9 @@
 ---
+# First, because FRR would put its entries back into the flood list of an overlay that no longer has EVPN.
+- name: Set up EVPN, or remove it
+  ansible.builtin.include_tasks: frr.yml
+  when: cairn_plan.evpn is not none or __network_evpn_files[-1].path in cairn_node.files | default({}, true)
+
 - name: Compare the network with the plan
   cairn.hci.bridge:
     bridges: "{{ __network_links }}"
@@ -32,7 +37,3 @@
 - name: Change the network of the other nodes
   ansible.builtin.import_tasks: change.yml
   when: not ansible_check_mode and __network_compared.diff.after | length > 0 and inventory_hostname in __network_differ[1:]
-
-- name: Set up EVPN, or remove it
-  ansible.builtin.include_tasks: frr.yml
-  when: cairn_plan.evpn is not none or __network_evpn_files[-1].path in cairn_node.files | default({}, true)

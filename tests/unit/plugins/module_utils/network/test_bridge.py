@@ -576,3 +576,20 @@ def test_only_an_overlay_with_evpn_keeps_other_entries_of_its_flood_list(evpn, f
     node = replace(node, links=node.links | {"vxlan100": device}, flood=entries)
     assert bool(plan(node, item)) is changes
     assert bool(plan(node, wanted("blue"))) is changes
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "deleted"), [(True, False, [3, 250]), (False, True, [3]), (True, True, [3])]
+)
+def test_the_entries_of_frr_only_go_with_evpn(before, after, deleted) -> None:
+    def overlay(evpn, *numbers):
+        tunnel = {"id": 100, "local": "10.10.0.1", "port": 4789, "remotes": [f"10.10.0.{one}" for one in numbers]}
+        return wanted("blue", ports=[], addresses=[], vxlan=tunnel | {"evpn": evpn})
+
+    node = converged(FRESH, bridge.complete(FRESH, overlay(before, 2, 3), NONE))
+    data = {"id": 100, "local": "10.10.0.1", "port": 4789}
+    device = link("vxlan100", master="blue", linkinfo={"info_kind": "vxlan", "info_data": data})
+    entries = [{"ifname": "vxlan100", "dst": f"10.10.0.{number}"} for number in (2, 3, 250)]
+    node, change = replace(node, links=node.links | {"vxlan100": device}, flood=entries), network_change.NetworkChange()
+    network_change.rebuilt_vxlan(node, change, bridge.complete(node, overlay(after, 2), NONE))
+    assert sorted(int(command.split()[-2].rpartition(".")[2]) for command in change.after) == deleted
