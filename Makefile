@@ -266,7 +266,7 @@ test-backup: venv ## test backups and restores, with lost nodes and full disks
 test-pools: venv ## test local disks, NFS and a SAN, on User Mode Linux
 test-mirrored: venv ## test mirrored pools and a cluster without Ceph, on User Mode Linux
 test-mirror: venv ## test a second cluster
-test-relocation: venv ## test VMs that move to another cluster
+test-relocation: venv $(CONSOLE)/.stamp ## test VMs that move to another cluster, also in a browser
 test-networks: venv ## test isolated networks, security groups and names, and what guests notice of faults
 test-evpn: venv ## test an overlay that extends to a switch
 test-manager: venv console test-api ## test the console in a browser, its API, and a manager that is killed

@@ -222,6 +222,26 @@ def change_in_another_cluster(console: Console, cluster: str, vm: Wanted, author
     there.see(".jobs", f"(?s){vm.name}: memory.*{author}")
 
 
+def move_to_cluster(console: Console, vm: str, cluster: str, **choices: str) -> None:
+    """Move the VM whose page is open, with a new name for some networks and pools. End on its page there."""
+    console.press("More", ".lead")
+    console.press("Move to another cluster", ".lead")
+    console.see("main h1", f"^Move {vm} from")
+    if not console.one("main h1").text.endswith(f" {cluster}"):
+        console.press(f"To {cluster} instead")
+    for old, new in choices.items():
+        console.choose(f'select[name$=".{old}"]', new)
+    console.press("Move", "main form")
+    console.see("#move .said")
+    assert console.one("#move").text.endswith(f"{vm} has moved to the other cluster.\nOpen {vm}"), console.one(
+        "#move"
+    ).text
+    assert not console.browser.find_elements(By.CSS_SELECTOR, "#move .effects"), console.one("#move").text
+    console.press(f"Open {vm}")
+    console.see(".switch [aria-current]", f"^{cluster}$")
+    console.see(".lead p", "^Runs on")
+
+
 def journey(console: Console, vm: Wanted, lose: Callable[[str], None]) -> None:
     """Create a VM, see its screen, give it memory, move it, lose its node, and take a change back."""
     console.create(vm)

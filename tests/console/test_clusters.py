@@ -23,7 +23,7 @@ from .test_console import flaws
 
 WEST = "/clusters/west"
 PAGES = ["/clusters", "/clusters/vms", "/search?text=db", "/vms/db1", f"{WEST}/", f"{WEST}/vms/db1", f"{WEST}/new"]
-PAGES += [f"{WEST}/do/promote?vms=db1", f"{WEST}/users", "/clusters/north/"]
+PAGES += [f"{WEST}/do/promote?vms=db1", f"{WEST}/users", "/clusters/north/", "/moves/new?vm=db1&to=west"]
 
 
 @pytest.fixture(scope="module")
@@ -80,6 +80,16 @@ def test_a_vm_of_another_cluster_is_found_and_changed(console: Console) -> None:
     console.press("web2", ".vms")
     console.see(".lead p", "6 GiB")
     assert not [line for line in console.browser.get_log("browser") if "Content Security" in line["message"]]
+
+
+def test_the_move_of_a_vm_in_another_cluster_is_checked(console: Console, resize: Callable[..., None]) -> None:
+    console.open(f"{WEST}/vms/git1")
+    console.press("More", ".lead")
+    console.press("Move to another cluster", ".lead")
+    console.see("main h1", "^Move git1 from west to east$")
+    console.press("Check", "main form")
+    console.see("#move .said", "^git1 would move to the other cluster")
+    assert not flaws(console, resize, [console.browser.current_url.removeprefix(console.url)])
 
 
 def test_screens_shells_and_uploads_of_another_cluster(console: Console, tmp_path: Path) -> None:

@@ -18,7 +18,18 @@ from cairn.cli.show import say
 from cairn.cli.users import secret
 from cairn.client import Cairn, fingerprint_of
 from cairn.errors import Forbidden, Missing, Refused
-from cairn.models import CLUSTER_NAME, UNDER_WAY, ClusterAddress, ClusterOverview, ListedVm, Move, MoveOrder, Reach, Role, Trust
+from cairn.models import (
+    CLUSTER_NAME,
+    UNDER_WAY,
+    ClusterAddress,
+    ClusterOverview,
+    ListedVm,
+    Move,
+    MoveOrder,
+    Reach,
+    Role,
+    Trust,
+)
 
 FIRST_ANSWER_SECONDS = 30
 app = typer.Typer(help="Other clusters that this manager shows, and those that it trusts.", no_args_is_help=True)
@@ -42,7 +53,7 @@ def vms(text: Annotated[list[str] | None, typer.Argument(metavar="WORD...")] = N
 
 
 @command(app, "move")
-def move(
+def move(  # noqa: PLR0913 (its options)
     vm: Annotated[str, typer.Argument(metavar="VM")],
     *,
     to: Annotated[str, typer.Option(help="The cluster to which it moves.")],

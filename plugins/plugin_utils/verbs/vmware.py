@@ -116,7 +116,7 @@ class Choices:
         self.unused = [
             f"{answer} has {_joined(spare)}, which no chosen VM has; check the spelling."
             for answer, there in (("networks", self.olds), ("pools", stores), ("names", names))
-            if (spare := [old for old in _mapping(run, answer) if old not in there])
+            if (spare := [old for old in read_mapping(run, answer) if old not in there])
         ]
         for old in self.olds:
             if not (match := TARGET.fullmatch(self.target(old))) or match[1] not in self.known:

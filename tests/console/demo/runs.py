@@ -9,7 +9,7 @@ from collections.abc import AsyncIterator
 from datetime import UTC, datetime
 from typing import Any
 
-from cairn.models import Run, RunState, Step, User
+from cairn.models import Handover, Run, RunState, Step, User
 from cairn.server.runs import Catalogue
 from cairn.server.runs.catalogue import hosts_in, title_of
 
@@ -18,6 +18,7 @@ from tests.unit.manager.demo.parts import DemoRuns
 from .cluster import PlayedCluster
 
 STEPS = ["Read the nodes' facts", "Check the inventory", "Create and change the VMs", "Check the cluster"]
+STAGES = {"": "offered", "offered": "arriving", "arriving": "given", "given": "arrived", "arrived": "left"}
 PACE = 0.5  # seconds for each
 
 
@@ -70,7 +71,7 @@ class PlayedRuns(DemoRuns):
             time.sleep(PACE)
             if self.get(run.id).state == RunState.CANCELED:
                 return
-            if number == 2 and not run.check:
+            if number == 2 and (not run.check or run.verb in ("send", "receive")):
                 self._do(run)
         self._set(run, state=RunState.DONE, steps=done, ended=datetime.now(UTC))
 
@@ -88,8 +89,15 @@ class PlayedRuns(DemoRuns):
             self.cluster.trash(run.verb, run.answers["id"])
         elif run.verb == "rename":
             self.cluster.rename(run.answers["vm"], run.answers["new_name"])
+        elif run.verb in ("send", "receive"):
+            self._hand_over(run)
         elif run.verb == "undrain":
             self.cluster.return_node(run.answers["node"])
+
+    def _hand_over(self, run: Run) -> None:
+        """Play a step of a move between clusters. Its ticket is the name of its stage."""
+        vm, stage = run.answers["vm"], STAGES[run.answers.get("ticket", "")]
+        self._set(run, handover=Handover(vm=vm, stage=stage, ticket=stage if stage != "left" else ""))
 
     def _set(self, run: Run, **fields: Any) -> None:
         self._runs[run.id] = self._runs[run.id].model_copy(update=fields)

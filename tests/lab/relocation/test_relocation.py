@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import re
+import ssl
 import statistics
 import textwrap
 from concurrent.futures import ThreadPoolExecutor
@@ -14,10 +15,14 @@ from contextlib import contextmanager
 
 import pytest
 import yaml
+from cairn.client import fingerprint_of
+from cairn.models import ClusterAddress, Reach, Role, Trust
+from login import find_manager
 
-from tests.lab.harness.basics import record, recreate
+from tests.console.steps import Console, Wanted, change_in_another_cluster, move_to_cluster, start_browser
+from tests.lab.harness.basics import ROOT, record, recreate, wait
 from tests.lab.relocation import recorder
-from tests.lab.relocation.side import VM, Side, pause_of
+from tests.lab.relocation.side import SECONDS, VM, Side, pause_of
 
 pytestmark = [pytest.mark.lab("east", start="nothing"), pytest.mark.story]
 
@@ -52,6 +57,11 @@ def as_west(tree):
     tree["vms"] = {"hosts": {}}
 
 
+def converge_both(*sides):
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(lambda side: side.succeed("site"), sides))
+
+
 @pytest.fixture
 def sides(lab, west):
     """East, which has the VM at first, and west, which has other names for its pool and network."""
@@ -60,8 +70,7 @@ def sides(lab, west):
         build(lab, as_east)
         build(west, as_west)
         recorder.write_image(image)
-        for one in (lab, west):
-            Side(one, "").succeed("site")
+        converge_both(Side(lab, ""), Side(west, ""))
     return Side(lab, "vms"), Side(west, "writes")
 
 
@@ -184,3 +193,42 @@ def test_with_a_target_that_is_killed_early_the_vm_stays(sides):
     east.revive(node)
     move(west, east)
     expect_in(east, west, before)
+
+
+@pytest.fixture
+def console(request, sides):
+    """Give each cluster a manager, and west a VM of its own. Return a browser at east's, which shows west."""
+    for side, network in zip(sides, ("10.95.0", "10.96.0"), strict=True):
+        tree = yaml.safe_load(side.lab.inventory.read_text())
+        tree["lab"]["children"]["manager"] = {}
+        tree["manager"] = {"hosts": {"console": {"ansible_host": f"{network}.10", "ansible_user": "root"}}}
+        if side is sides[1]:
+            tree["vms"]["hosts"] = {"idle1": {"vm_power": "stopped", "vm_memory": "64MiB", "vm_disks": DISKS[1:]}}
+        side.lab.inventory.write_text(yaml.safe_dump(tree))
+        side.lab("up")
+    if not request.config.getoption("as_is"):
+        converge_both(*sides)
+    east, west = (find_manager(side.lab.inventory) for side in sides)
+    with east.log_in() as home, west.log_in() as other, start_browser("--ignore-certificate-errors") as chrome:
+        authority = fingerprint_of(ssl.PEM_cert_to_DER_cert(other.http.get("login/authority").text))
+        secret = home.add_cluster("west", ClusterAddress(url=west.url, fingerprint=authority, known_as="east")).hash
+        other.give_trust(Trust(name="east", hash=secret, role=Role.CHANGE))
+        wait(lambda: [one.why for one in home.clusters() if one.reach != Reach.ANSWERS], SECONDS)
+        found = Console(chrome, east.url, SECONDS)
+        found.log_in("admin", east.password)
+        yield found
+        chrome.save_screenshot(str(ROOT / "build" / f"{request.node.name}.png"))
+
+
+def test_one_console_changes_a_vm_of_the_other_cluster_and_moves_one_there_and_back(sides, console):
+    east, west = sides
+    change_in_another_cluster(console, "west", Wanted("idle1", more=128, unit="MiB"), "admin via east")
+    before = east.records()
+    console.open(f"/vms/{VM}")
+    move_to_cluster(console, VM, "west", lan="office", vms="writes")
+    before = expect_in(west, east, before)
+    move_to_cluster(console, VM, "east", office="lan", writes="vms")
+    record("records of a VM that the console moves there and back, none lost", len(expect_in(east, west, before)))
+    with find_manager(east.lab.inventory).log_in() as cairn:
+        wait(lambda: [one.cluster for one in cairn.search(VM) if one.cluster != "east"], SECONDS)
+        assert cairn.vm(VM).declared

@@ -6,7 +6,18 @@ from typing import Annotated
 
 from fastapi import APIRouter, Depends, Path, Query, Request, Response
 
-from cairn.models import ClusterAddress, ClusterOverview, Introduction, ListedVm, Move, MoveOrder, Parting, Role, Trust, User
+from cairn.models import (
+    ClusterAddress,
+    ClusterOverview,
+    Introduction,
+    ListedVm,
+    Move,
+    MoveOrder,
+    Parting,
+    Role,
+    Trust,
+    User,
+)
 from cairn.server import moves, trusts
 from cairn.server.access import CurrentUser, require
 from cairn.server.manager import Parts

@@ -15,6 +15,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from datetime import UTC, datetime
 
+from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import Stage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.courier import RECEIVE, SEND, Courier
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.cloud_init import PRIVATE
@@ -50,7 +51,7 @@ class Journey:
         try:
             courier = Courier(order.vm, answers, self._step)
             move.result, state = courier.carry(cancel=order.cancel, check=order.check), RunState.DONE
-            if self.declared or (not order.check and move.steps[-1].stage == "left"):
+            if not order.check and move.steps[-1].stage == Stage.LEFT:
                 self._await_inventories()
         except ResourceError as error:
             move.result = str(error)
@@ -82,7 +83,7 @@ class Journey:
         """Return a run when it has ended."""
         step.run, heard = run.id, time.monotonic()
         while run.state in UNDER_WAY:
-            doing = [*(one.title for one in run.steps[-1:]), *(one for now in run.steps[-1:] for one in now.notes[-1:])]
+            doing = [text for one in run.steps[-1:] for text in (one.title, *one.notes[-1:])]
             step.state, step.note = run.state, f"Waits for {run.waits}" if run.waits else ": ".join(doing)
             time.sleep(LOOK_SECONDS)
             try:

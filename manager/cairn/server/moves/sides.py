@@ -6,8 +6,8 @@ from dataclasses import dataclass
 from typing import Protocol, TypeVar
 from urllib.parse import quote
 
-from cairn.models import Networks, Order, Reach, Run, State, Verb
 from cairn.errors import Unavailable
+from cairn.models import Networks, Order, Reach, Run, State, Verb
 from cairn.server.access import check_run, verbs_for
 from cairn.server.overview import Overview
 from cairn.server.references import check_names

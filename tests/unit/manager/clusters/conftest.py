@@ -2,20 +2,25 @@
 
 from __future__ import annotations
 
+import io
 import ssl
+import sys
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
+from pathlib import Path
 
 import httpx
 import pytest
+from cairn.cli import main
 from cairn.server.access.guard import COOKIE
 from cairn.server.inventory.reader import Reader
 from cairn.server.peers import peer
 
-from ..demo.manager import demo_manager
+from ..demo.manager import TOKEN, demo_manager
 from ..demo.served import Served, join, serve
 
 Browse = Callable[..., httpx.Client]
+Run = Callable[..., tuple[int, str]]
 
 
 @pytest.fixture(scope="module")
@@ -57,3 +62,20 @@ def browse(east: Served) -> Iterator[Browse]:
             return clients.enter_context(httpx.Client(base_url=east.url, cookies=cookie, verify=verify, timeout=120))
 
         yield log_in
+
+
+@pytest.fixture
+def cairn(east: Served, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Run:
+    """Return a function that runs the command at east, and returns its exit code and all that it says."""
+    given = {"CAIRN_URL": east.url, "CAIRN_TOKEN": TOKEN, "CAIRN_CA": str(east.parts.settings.home / "ca.pem")}
+
+    def run(*words: str, typed: str = "\ncairn\n") -> tuple[int, str]:
+        for name, value in (given | {"XDG_CONFIG_HOME": str(tmp_path), "CAIRN_CLUSTER": ""}).items():
+            monkeypatch.setenv(name, value)
+        monkeypatch.setattr(sys, "argv", ["cairn", *words])
+        monkeypatch.setattr(sys, "stdin", io.StringIO(typed))
+        with pytest.raises(SystemExit) as end:
+            main()
+        return int(end.value.code or 0), "".join(capsys.readouterr())
+
+    return run

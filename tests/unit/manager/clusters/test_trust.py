@@ -2,15 +2,11 @@
 
 from __future__ import annotations
 
-import io
 import json
-import sys
 from collections.abc import Callable, Iterator
-from pathlib import Path
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
-from cairn.cli import main
 from cairn.errors import Forbidden, Missing, Refused, Unavailable
 from cairn.models import ClusterAddress, Edit, Reach, Role, Trust
 from cairn.server.people.person import People, Person
@@ -19,9 +15,7 @@ from websockets.exceptions import ConnectionClosedError
 
 from ..demo.manager import TOKEN, USERS
 from ..demo.served import Served, await_reach
-from .conftest import Browse
-
-Run = Callable[..., tuple[int, str]]
+from .conftest import Browse, Run
 
 
 def token(served: Served, name: str) -> str:
@@ -36,23 +30,6 @@ def trust(east: Served, west: Served) -> Iterator[Callable[..., None]]:
         yield lambda **limits: there.give_trust(before.model_copy(update=limits))
         there.give_trust(before)
     await_reach(east, "west", Reach.ANSWERS)
-
-
-@pytest.fixture
-def cairn(east: Served, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Run:
-    """Return a function that runs the command at east, and returns its exit code and all that it says."""
-    given = {"CAIRN_URL": east.url, "CAIRN_TOKEN": TOKEN, "CAIRN_CA": str(east.parts.settings.home / "ca.pem")}
-
-    def run(*words: str, typed: str = "\ncairn\n") -> tuple[int, str]:
-        for name, value in (given | {"XDG_CONFIG_HOME": str(tmp_path), "CAIRN_CLUSTER": ""}).items():
-            monkeypatch.setenv(name, value)
-        monkeypatch.setattr(sys, "argv", ["cairn", *words])
-        monkeypatch.setattr(sys, "stdin", io.StringIO(typed))
-        with pytest.raises(SystemExit) as end:
-            main()
-        return int(end.value.code or 0), "".join(capsys.readouterr())
-
-    return run
 
 
 def test_the_rights_are_those_of_the_other_cluster(east: Served, browse: Browse) -> None:

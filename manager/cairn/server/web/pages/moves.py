@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from urllib.parse import urlencode
 
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import SERVED
 from fastapi import APIRouter
 from fastapi.responses import RedirectResponse, Response
 from pydantic import ValidationError
@@ -28,7 +29,7 @@ def _choices(vm: str, source: moves.Side, target: moves.Side) -> list[Field]:
         raise Missing(f"{source.name} has no VM {vm}.")
     if any(one.declared for one in there.vms if one.name == vm):
         return []
-    pools = [one.name for one in (*there.storage.pools, *there.other_pools) if not one.name.startswith(".")]
+    pools = [one.name for one in (*there.storage.pools, *there.other_pools) if not one.name.startswith((".", SERVED))]
     kinds = (
         (NETWORK, "Network", [nic.network for nic in found.nics], target.networks()),
         (POOL, "Pool", [disk.pool for disk in found.disks], pools),
