@@ -109,6 +109,9 @@ def interrupted(site, old, answers):
 @pytest.mark.timeout(7200)
 def test_twenty_vms_arrive_in_a_batch_that_is_interrupted(site, old, play, cluster, record_property):
     answers = old.login | {"folder": "DC0/Batch", "network": "lan"}
+    # A lab's nodes may have only two processors.
+    site.tree["nodes"]["vars"]["libvirt_cpu_overcommit"] = 8
+    play("site")
     assert "saved: It has snapshots" in play("vm/list_vmware", **old.login)
     assert "The VMs in the table fit" in play("vm/import_vmware", "--check", **answers)
     assert old(rate=SLOW, cuts=10)["power"]["Tiny"] == "poweredOn"
