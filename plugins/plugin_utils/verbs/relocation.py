@@ -67,7 +67,8 @@ def _ticket(run: Run, *, target: bool) -> tuple[str, Move | None]:
 def _record(run: Run, vm: str) -> Mapping[str, str]:
     """Return the stage and the nodes of a VM's move, if it is under way or the VM has left."""
     told = (run.facts(node).get("vm_relocations") for node in run.asked["speakers"])
-    return dict(next(filter(None, told), {}).get(vm, {}))
+    found: Object = next(filter(None, told), {})
+    return dict(found.get(vm, {}))
 
 
 def _refuse_old_nodes(run: Run) -> None:
