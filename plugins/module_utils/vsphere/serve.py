@@ -14,7 +14,7 @@ import json
 import sys
 import threading
 import time
-from collections import OrderedDict
+from collections import OrderedDict, deque
 from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
 
@@ -50,6 +50,8 @@ class Reader:
         self.datastores, self.patience = datastores, patience
         self.threads, self.lock = ThreadPoolExecutor(CONNECTIONS), threading.Lock()
         self.chunks: OrderedDict[tuple[str, int], Future[bytes]] = OrderedDict()
+        # Whoever lags behind the others would fetch these again.
+        self.dropped: deque[tuple[str, int]] = deque(maxlen=4 * KEPT)
         self.trusted: dict[str, float] = {}
         self.used = time.monotonic()
 
@@ -60,8 +62,10 @@ class Reader:
         self.datastores.close()
 
     def rest(self) -> None:
-        """Free memory and connections if nobody reads."""
+        """Free memory and connections if nobody reads. On a slow line, all readers may be waiting."""
         with self.lock:
+            if not all(one.done() for one in self.chunks.values()):
+                self.used = time.monotonic()
             if time.monotonic() > self.used + IDLE_SECONDS:
                 self.chunks.clear()
                 self.datastores.close()
@@ -95,10 +99,11 @@ class Reader:
             found = self.chunks[name, number] = own if found.done() and found.exception() else found
             if (name, number - 1) in self.chunks and (name, number - 2) in self.chunks:
                 for later in range(number + 1, min(number + 1 + AHEAD, -(-disk["size"] // CHUNK))):
-                    if (name, later) not in self.chunks:
+                    if (name, later) not in self.chunks and (name, later) not in self.dropped:
                         self.chunks[name, later] = self.threads.submit(self.fetch, disk, later)
-            while len(self.chunks) > KEPT:
-                self.chunks.popitem(last=False)
+            for old in [key for key, one in self.chunks.items() if one.done()][: max(0, len(self.chunks) - KEPT)]:
+                del self.chunks[old]
+                self.dropped.append(old)
         if found is own:
             try:
                 own.set_result(self.fetch(disk, number))

@@ -43,7 +43,9 @@ def main():
     }
     disks["tiny"] = [raw("tiny"), filled("thin", 64 * MIB, 60 * MIB)]
     vms = [old_vm(name, *own, number=at, folder="Batch") for at, (name, own) in enumerate(disks.items(), 1)]
-    vms[0]["autostart"], vms[-1]["name"] = True, "Tiny"
+    vms[0]["autostart"] = True
+    for vm in vms:
+        vm["name"] = vm["name"].title()
     disks["large"] = [filled("large", LARGE)]
     vms += [
         old_vm("large", *disks["large"], number=21, off=True),
