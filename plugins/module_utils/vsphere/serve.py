@@ -68,6 +68,7 @@ class Reader:
                 self.used = time.monotonic()
             if time.monotonic() > self.used + IDLE_SECONDS:
                 self.chunks.clear()
+                self.dropped.clear()
                 self.datastores.close()
 
     def verify(self, disk: Object) -> None:
