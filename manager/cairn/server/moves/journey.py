@@ -14,6 +14,7 @@ import time
 from collections.abc import Callable
 from contextlib import suppress
 from datetime import UTC, datetime
+from functools import partial
 
 from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import Stage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -67,7 +68,9 @@ class Journey:
         self.move.steps = [*self.move.steps, step]
         try:
             order = Order(verb=verb, answers={"vm": self.order.vm} | answers, check=self.order.check)
-            run = self._follow(side, side.start(order), step)
+            # A VM that has been given may be paused until the target hears of it. These steps can be repeated.
+            given = not order.check and any(one.stage == Stage.GIVEN for one in self.move.steps)
+            run = self._follow(side, _patiently(step, partial(side.start, order)) if given else side.start(order), step)
             step.state, problems = run.state, run.problems
             said = run.handover if run.state == RunState.DONE else None
         except Refused as error:
@@ -81,16 +84,12 @@ class Journey:
 
     def _follow(self, side: Side, run: Run, step: MoveStep) -> Run:
         """Return a run when it has ended."""
-        step.run, heard = run.id, time.monotonic()
+        step.run = run.id
         while run.state in UNDER_WAY:
             doing = [text for one in run.steps[-1:] for text in (one.title, *one.notes[-1:])]
             step.state, step.note = run.state, f"Waits for {run.waits}" if run.waits else ": ".join(doing)
             time.sleep(LOOK_SECONDS)
-            try:
-                run, heard = side.run(run.id), time.monotonic()
-            except Unavailable:
-                if heard + SILENT_SECONDS < time.monotonic():
-                    raise
+            run = _patiently(step, partial(side.run, run.id))
         return run
 
     def _await_inventories(self) -> None:
@@ -110,6 +109,19 @@ class Journey:
 
     def _warn(self, text: str) -> None:
         self.move.problems = [*self.move.problems, Problem(text=text, level=Level.WARNING, about=self.order.vm)]
+
+
+def _patiently(step: MoveStep, ask: Callable[[], Run]) -> Run:
+    """Ask a manager until it answers, or has been silent for too long."""
+    end = time.monotonic() + SILENT_SECONDS
+    while True:
+        try:
+            return ask()
+        except Unavailable as error:
+            if end < time.monotonic():
+                raise
+            step.note = f"Waits for {error}"
+        time.sleep(LOOK_SECONDS)
 
 
 def _soon(holds: Callable[[], bool]) -> bool:

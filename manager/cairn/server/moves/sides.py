@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import Protocol, TypeVar
 from urllib.parse import quote
 
-from cairn.errors import Unavailable
+from cairn.errors import Refused, Unavailable
 from cairn.models import Networks, Order, Reach, Run, State, Verb
 from cairn.server.access import check_run, verbs_for
 from cairn.server.overview import Overview
@@ -77,6 +77,8 @@ class _Other(Side):
 
     def _call(self, kind: type[T], path: str, order: Order | None = None) -> T:
         peer = self.overview.parts.peers.all.get(self.name)
+        if peer and peer.reach in (Reach.REFUSES, Reach.OLDER):  # Waiting would not help.
+            raise Refused(f"{self.name}: {peer.why}")
         if peer is None or peer.reach != Reach.ANSWERS:
             raise Unavailable(f"{self.name}: {peer.why if peer else 'It has been removed.'}")
         return peer.call(self.overview.visit, kind, path, order)

@@ -8,15 +8,15 @@ from functools import partialmethod
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
-from cairn.errors import Conflict, Forbidden, Missing, Refused
-from cairn.models import Edit, Handover, MoveOrder, Problem, Role, RunState, Vm, VmState
+from cairn.errors import Conflict, Forbidden, Missing, Refused, Unavailable
+from cairn.models import Edit, Handover, MoveOrder, Problem, Reach, Role, RunState, Vm, VmState
 from cairn.server.guests import housekeeper
 from cairn.server.guests.departures import Departures
 from cairn.server.moves import journey
 from cairn.server.peers import peer
 from cairn.server.runs.folder import Folder, Progress
 
-from ..demo.served import join, serve
+from ..demo.served import await_reach, join, serve
 from ..tenants.conftest import Site
 
 VM = "shipping1"
@@ -158,3 +158,24 @@ def test_a_check_changes_nothing_and_only_its_author_sees_a_move(world):
     assert (move.state, [run.check for *_other, run in world.runs]) == (RunState.DONE, [True, True])
     with world.east.client(users.start(users.person("audit1"), "test")) as viewer, pytest.raises(Missing):
         viewer.move(move.id)
+
+
+@pytest.mark.parametrize(("trusts", "state"), [(True, RunState.DONE), (False, RunState.FAILED)])
+def test_a_silent_target_is_waited_for_after_the_copy(world, monkeypatch, trusts, state):
+    west = world.east.parts.peers.all["west"]
+
+    async def ask(*arguments, answer=west.ask):
+        if world.runs and world.runs[-1][1] == "given":
+            raise Unavailable("Its manager does not answer.")
+        return await answer(*arguments)
+
+    with world.east.client() as home, world.west.client() as there:
+        with monkeypatch.context() as silence:
+            silence.setattr(west, "ask", ask)
+            move = home.start_move(MoveOrder(vm=VM, to="west"))
+            assert wait(lambda: any("west: Its manager" in one.note for one in home.move(move.id).steps), 60, pause=0.1)
+            await_reach(world.east, "west", Reach.UNREACHABLE)
+            if not trusts:
+                there.take_trust_back("east")
+        assert wait(lambda: home.move(move.id).ended, 120, pause=0.1)
+        assert home.move(move.id).state == state
