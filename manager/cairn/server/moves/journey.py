@@ -76,7 +76,7 @@ class Journey:
         except Refused as error:
             step.state, problems, said = RunState.FAILED, error.problems, None
         step.note = ""
-        self.move.problems = [*self.move.problems, *problems]
+        self.move.problems = [*self.move.problems, *(one for one in problems if one not in self.move.problems)]
         if said is None:
             return None
         step.stage, self.declared = said.stage, said.variables or self.declared

@@ -46,7 +46,7 @@ class World:
             stage = "kept" if run.answers.get("cancel") else NEXT[run.answers.get("ticket", "")]
             self.runs.append((name, stage, run))
             done.handover = Handover(vm=VM, stage=stage, ticket="" if stage in ("left", "dropped") else stage)
-            if stage == self.failing:
+            if stage in self.failing.split():
                 done.state, done.problems, done.handover = RunState.FAILED, [Problem(text="The link is cut.")], None
             elif stage == "arrived":
                 self.place(site, Vm(name=VM, state=VmState.RUNNING, node="node3"))
@@ -179,3 +179,8 @@ def test_a_silent_target_is_waited_for_after_the_copy(world, monkeypatch, trusts
                 there.take_trust_back("east")
         assert wait(lambda: home.move(move.id).ended, 120, pause=0.1)
         assert home.move(move.id).state == state
+
+
+def test_a_problem_of_several_steps_is_said_once(world):
+    world.failing = "arriving dropped"
+    assert [one.text for one in moved(world, to="west").problems] == ["The link is cut."]
