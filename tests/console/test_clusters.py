@@ -9,7 +9,7 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
-from cairn.models import Mirror, Reach, Vm, VmState
+from cairn.models import Mirror, Move, MoveOrder, Reach, Vm, VmState
 from cairn.server.app import create_app
 from selenium.webdriver import Chrome
 
@@ -90,6 +90,21 @@ def test_the_move_of_a_vm_in_another_cluster_is_checked(console: Console, resize
     console.press("Check", "main form")
     console.see("#move .said", "^git1 would move to the other cluster")
     assert not flaws(console, resize, [console.browser.current_url.removeprefix(console.url)])
+
+
+def test_the_page_of_a_move_outlasts_a_lost_answer_and_a_restart(console: Console, east: Served) -> None:
+    order = MoveOrder(vm="git1", source="east", to="west")
+    east.parts.moves["m1"] = Move(id="m1", order=order, author="ops1", started=datetime.now(UTC))
+    console.open("/moves/m1")
+    console.see("#move", "It goes on")
+    browser = console.browser
+    browser.execute_cdp_cmd("Network.enable", {})
+    browser.execute_script("addEventListener('htmx:sendError', () => { window.lost = true; })")
+    browser.execute_cdp_cmd("Network.setBlockedURLs", {"urls": ["*/moves/m1"]})
+    console.wait(lambda: bool(browser.execute_script("return window.lost")), "a lost request")
+    browser.execute_cdp_cmd("Network.setBlockedURLs", {"urls": []})
+    del east.parts.moves["m1"]
+    console.see("main h1", "moving the VM again finishes it")
 
 
 def test_screens_shells_and_uploads_of_another_cluster(console: Console, tmp_path: Path) -> None:

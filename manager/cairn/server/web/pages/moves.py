@@ -98,10 +98,13 @@ def start(view: Look, given: Answers, do: str = "move") -> Response:
 @router.get("/moves/{identity}")
 def follow(view: Look, identity: str) -> Response:
     """Show how far a move is."""
+    inside = view.request.headers.get("hx-request")
+    if inside and all(one.id != identity for one in moves.moves_of(view.overview)):
+        return Response(headers={"HX-Refresh": "true"})  # The manager has restarted; the whole page says what to do.
     move = moves.find(view.overview, identity)
     order = move.order
     chosen = order.model_dump(include={"vm", "source", "to", "group"})
     chosen |= {NETWORK + old: new for old, new in order.networks.items()}
     chosen |= {POOL + old: new for old, new in order.pools.items()}
-    template = "parts/clusters/move.html" if view.request.headers.get("hx-request") else "pages/move.html"
+    template = "parts/clusters/move.html" if inside else "pages/move.html"
     return view.page(template, move=move, going=move.state in UNDER_WAY, again=f"/moves/new?{urlencode(chosen)}")
