@@ -9,7 +9,7 @@ from functools import partialmethod
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from cairn.errors import Conflict, Forbidden, Missing, Refused, Unavailable
-from cairn.models import Edit, Handover, MoveOrder, Problem, Reach, Role, RunState, Vm, VmState
+from cairn.models import Edit, Handover, Move, MoveOrder, Problem, Reach, Role, RunState, Vm, VmState
 from cairn.server.guests import housekeeper
 from cairn.server.guests.departures import Departures
 from cairn.server.moves import journey
@@ -184,3 +184,14 @@ def test_a_silent_target_is_waited_for_after_the_copy(world, monkeypatch, trusts
 def test_a_problem_of_several_steps_is_said_once(world):
     world.failing = "arriving dropped"
     assert [one.text for one in moved(world, to="west").problems] == ["The link is cut."]
+
+
+def test_the_form_says_what_is_in_the_way(world, browse):
+    browser, order = browse(), MoveOrder(vm=VM, source="east", to="west")
+    assert "has a VM web1 already" in browser.get("/moves/new?vm=web1").text
+    assert "already" not in browser.get(f"/moves/new?vm={VM}").text
+    with world.west.client() as there:
+        there.give_trust(there.trusts()[0].model_copy(update={"role": Role.LOOK}))
+    assert "for the whole of west" in browser.get(f"/moves/new?vm={VM}").text
+    world.east.parts.moves["m1"] = Move(id="m1", order=order, author="ops1", started=datetime.now(UTC))
+    assert browser.get(f"/moves/new?vm={VM}").headers["location"] == "/moves/m1"

@@ -22,13 +22,13 @@ GROUP = Field("group", "text", "Group", "A group of the other inventory, such as
 router = APIRouter()
 
 
-def _choices(vm: str, source: moves.Side, target: moves.Side) -> list[Field]:
-    """Return a field for each network and pool of a VM; none if the target's inventory has it, because that counts."""
+def _choices(vm: str, source: moves.Side, target: moves.Side) -> list[Field] | None:
+    """Return a field for each network and pool of a VM; None if the target's inventory has it, because that counts."""
     found, there = next((one for one in source.state().vms if one.name == vm), None), target.state()
     if found is None:
         raise Missing(f"{source.name} has no VM {vm}.")
     if any(one.declared for one in there.vms if one.name == vm):
-        return []
+        return None
     pools = [one.name for one in (*there.storage.pools, *there.other_pools) if not one.name.startswith((".", SERVED))]
     kinds = (
         (NETWORK, "Network", [nic.network for nic in found.nics], target.networks()),
@@ -46,16 +46,17 @@ def _usual(old: str, known: list[str]) -> str | None:
 
 
 def _form(view: View, given: dict[str, str], problems: list[Problem]) -> Response:
-    overview, vm, first = view.overview, given.get("vm", ""), []
+    overview, vm = view.overview, given.get("vm", "")
     source = moves.side_of(overview, given.get("source", ""))
     others = [name for name in (overview.own_name, *overview.peers) if name != source.name]
     if not others:
         raise Missing("This manager shows no other cluster; add one with 'cairn cluster add'.")
     target = moves.side_of(overview, given.get("to") or others[0])
     try:
+        moves.check_rights(source, target)
         first = _choices(vm, source, target)
     except Refused as error:
-        problems = problems or error.problems
+        first, problems = [], problems or error.problems
     ways = {name: f"/moves/new?{urlencode({'vm': vm, 'source': source.name, 'to': name})}" for name in others}
     context = {"vm": vm, "source": source.name, "to": target.name, "ways": ways, "problems": problems}
     return view.page("pages/new-move.html", first=first, more=[GROUP] * bool(first), values=given, **context)
@@ -81,8 +82,13 @@ def from_another_cluster(cluster: str, vm: str = "") -> Response:
 
 @router.get("/moves/new")
 def ask(view: Look) -> Response:
-    """Ask where a VM should go."""
-    return _form(view, dict(view.request.query_params), [])
+    """Ask where a VM should go, unless the user is moving it already."""
+    given = dict(view.request.query_params)
+    meant = given.get("vm"), given.get("source") or view.overview.own_name
+    for move in moves.moves_of(view.overview):
+        if move.state in UNDER_WAY and not move.order.check and (move.order.vm, move.order.source) == meant:
+            return RedirectResponse(f"/moves/{move.id}", 303)
+    return _form(view, given, [])
 
 
 @router.post("/moves")
