@@ -13,7 +13,7 @@ from pydantic import ValidationError
 
 from cairn.cli import login
 from cairn.cli.command import Yes, command
-from cairn.cli.config import Config, connect
+from cairn.cli.config import Config, connect, load
 from cairn.cli.show import say
 from cairn.cli.users import secret
 from cairn.client import Cairn, fingerprint_of
@@ -66,7 +66,10 @@ def move(  # noqa: PLR0913 (its options)
 ) -> Move:
     """Move a running VM with its disks to another cluster. After a failure, the same command finishes the move."""
     (every_network, networks), (every_pool, pools) = _mapping(network), _mapping(pool)
-    order = MoveOrder(vm=vm or " ", to=to, source=source, group=group, check=check, cancel=cancel)
+    try:
+        order = MoveOrder(vm=vm, to=_valid(to), source=source, group=group, check=check, cancel=cancel)
+    except ValidationError:
+        raise Refused(f"{vm!r} can't be the name of a VM; 'cairn cluster vms' shows them.") from None
     chosen = {"network": every_network, "networks": networks, "pool": every_pool, "pools": pools}
     cairn, shown = connect(), 0
     now = cairn.start_move(order.model_copy(update=chosen))
@@ -82,6 +85,8 @@ def move(  # noqa: PLR0913 (its options)
 def _mapping(given: list[str] | None) -> tuple[str, dict[str, str]]:
     """Return the new name for all, and those for single old ones."""
     pairs = {old: new for old, _sign, new in (one.rpartition("=") for one in given or ())}
+    if len(pairs) < len(given or ()) or not all(pairs.values()):
+        raise Refused(f"{' '.join(given or ())}: give one new name for all, or one OLD=NEW for each old one.")
     return pairs.pop("", ""), pairs
 
 
@@ -114,10 +119,17 @@ def _confirm(question: str) -> None:
         raise Refused("Nothing was changed.")
 
 
+def _valid(name: str) -> str:
+    if not re.fullmatch(CLUSTER_NAME, name):
+        raise Refused(f"{name!r} can't be the name of a cluster; use up to 63 letters, digits and . _ -.")
+    return name
+
+
 def _check(name: str, url: str, known_as: str) -> None:
     for one in (name, known_as):
-        if not re.fullmatch(CLUSTER_NAME, one):
-            raise Refused(f"{one!r} can't be the name of a cluster; use up to 63 letters, digits and . _ -.")
+        _valid(one)
+    if url == load().url.rstrip("/"):
+        raise Refused(f"{url} is the manager to which you are logged in; give the address of the other one.")
     try:
         ClusterAddress(url=url, fingerprint="0" * 64)
     except ValidationError:
@@ -151,7 +163,7 @@ def remove(name: Name, *, yes: Yes = False) -> None:
     """Stop showing another cluster, and end its trust in this manager. Nothing happens to its VMs."""
     if not yes:
         _confirm(f"Stop showing {name}?")
-    if not connect().remove_cluster(name).trust_ended:
+    if not connect().remove_cluster(_valid(name)).trust_ended:
         say(f"{name} has not ended its trust, but the secret is deleted. There, run: cairn cluster distrust NAME")
 
 
@@ -175,4 +187,4 @@ def limit(name: Name, *, role: Most = None, user: Only = None) -> list[Trust]:
 @command(app, "distrust")
 def distrust(name: Name) -> None:
     """Let nobody come through the manager of another cluster any more. That one isn't asked."""
-    connect().take_trust_back(name)
+    connect().take_trust_back(_valid(name))

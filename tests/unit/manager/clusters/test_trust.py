@@ -187,3 +187,16 @@ def test_a_cluster_limits_and_ends_a_trust_by_itself(east: Served, cairn: Run) -
         assert cairn("cluster", "limit", "south", "--user", "all")[1].split()[-2:] == ["south", "operate"]
         assert (cairn("cluster", "distrust", "south"), home.trusts()) == ((0, ""), [])
     assert cairn("cluster", "distrust", "south") == (3, "manager_trusts has no cluster south.\n")
+
+
+def test_wrong_names_are_refused(east: Served, cairn: Run) -> None:
+    for words, sentence in (
+        (["distrust", ""], "'' can't be the name of a cluster"),
+        (["remove", "west?", "--yes"], "'west?' can't be the name of a cluster"),
+        (["add", "north", east.url, "--as", "east"], "the manager to which you are logged in"),
+        (["move", "x" * 201, "--to", "west"], "can't be the name of a VM"),
+        (["move", "web1", "--to", "west", "--pool", "a", "--pool", "b"], "give one new name"),
+        (["move", "web1", "--to", "west", "--network", "lan="], "give one new name"),
+    ):
+        code, said = cairn("cluster", *words)
+        assert (code, sentence in said) == (3, True), said
