@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 import time
 from collections.abc import Iterator
@@ -13,7 +14,7 @@ from pydantic import ValidationError
 
 from cairn.cli import login
 from cairn.cli.command import Yes, command
-from cairn.cli.config import Config, connect, load
+from cairn.cli.config import CLUSTER, Config, connect, load
 from cairn.cli.show import say
 from cairn.cli.users import secret
 from cairn.client import Cairn, fingerprint_of
@@ -43,13 +44,13 @@ Only = Annotated[list[str] | None, typer.Option("--user", help="Only this user m
 @command(app, "list")
 def list_clusters() -> list[ClusterOverview]:
     """Show the health, room and problems of all clusters."""
-    return connect().clusters()
+    return load().connect().clusters()
 
 
 @command(app, "vms")
 def vms(text: Annotated[list[str] | None, typer.Argument(metavar="WORD...")] = None) -> list[ListedVm]:
     """List the VMs of all clusters, or those with some words in their name, address, node, cluster or groups."""
-    return connect().search(" ".join(text or []))
+    return load().connect().search(" ".join(text or []))
 
 
 @command(app, "move")
@@ -57,7 +58,7 @@ def move(  # noqa: PLR0913 (its options)
     vm: Annotated[str, typer.Argument(metavar="VM")],
     *,
     to: Annotated[str, typer.Option(help="The cluster to which it moves.")],
-    source: Annotated[str, typer.Option("--from", help="The cluster that has it; by default, this one.")] = "",
+    source: Annotated[str, typer.Option("--from", help="The cluster that has it; by default, the chosen one.")] = "",
     network: Mapped = None,
     pool: Mapped = None,
     group: Annotated[str, typer.Option(help="Its group in the other inventory.")] = "",
@@ -66,12 +67,13 @@ def move(  # noqa: PLR0913 (its options)
 ) -> Move:
     """Move a running VM with its disks to another cluster. After a failure, the same command finishes the move."""
     (every_network, networks), (every_pool, pools) = _mapping(network), _mapping(pool)
+    source = source or os.environ.get(CLUSTER, "")
     try:
         order = MoveOrder(vm=vm, to=_valid(to), source=source, group=group, check=check, cancel=cancel)
     except ValidationError:
         raise Refused(f"{vm!r} can't be the name of a VM; 'cairn cluster vms' shows them.") from None
     chosen = {"network": every_network, "networks": networks, "pool": every_pool, "pools": pools}
-    cairn, shown = connect(), 0
+    cairn, shown = load().connect(), 0
     now = cairn.start_move(order.model_copy(update=chosen))
     while now.state in UNDER_WAY:
         time.sleep(1)

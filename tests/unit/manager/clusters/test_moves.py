@@ -195,3 +195,10 @@ def test_the_form_says_what_is_in_the_way(world, browse):
     assert "for the whole of west" in browser.get(f"/moves/new?vm={VM}").text
     world.east.parts.moves["m1"] = Move(id="m1", order=order, author="ops1", started=datetime.now(UTC))
     assert browser.get(f"/moves/new?vm={VM}").headers["location"] == "/moves/m1"
+
+
+def test_the_chosen_cluster_is_the_source(world, cairn):
+    assert cairn("--cluster", "west", "cluster", "list")[0] == 0
+    assert VM in cairn("--cluster", "west", "cluster", "vms")[1]
+    assert cairn("--cluster", "west", "cluster", "move", "web1", "--to", "east", "--check")[0] == 0
+    assert [name for name, *_other in world.runs] == ["west", "east"]
