@@ -15,10 +15,10 @@ from pydantic import ValidationError
 from cairn.cli import login
 from cairn.cli.command import Yes, command
 from cairn.cli.config import CLUSTER, Config, connect, load
-from cairn.cli.show import say
+from cairn.cli.show import printable, say
 from cairn.cli.users import secret
 from cairn.client import Cairn, fingerprint_of
-from cairn.errors import Forbidden, Missing, Refused
+from cairn.errors import Forbidden, Missing, Refused, Unavailable
 from cairn.models import (
     CLUSTER_NAME,
     UNDER_WAY,
@@ -73,14 +73,28 @@ def move(  # noqa: PLR0913 (its options)
     except ValidationError:
         raise Refused(f"{vm!r} can't be the name of a VM; 'cairn cluster vms' shows them.") from None
     chosen = {"network": every_network, "networks": networks, "pool": every_pool, "pools": pools}
-    cairn, shown = load().connect(), 0
-    now = cairn.start_move(order.model_copy(update=chosen))
+    cairn = load().connect()
+    begun = cairn.start_move(order.model_copy(update=chosen))
+    try:
+        return _watch(cairn, begun)
+    except KeyboardInterrupt:
+        say("The move goes on in the manager. To stop it, cancel its running task in that task's cluster.", "yellow")
+        raise
+    except Unavailable as error:
+        raise Unavailable(*error.problems, "The move may be unfinished; run the same command again.") from error
+
+
+def _watch(cairn: Cairn, now: Move) -> Move:
+    """Show the steps of a move and what they wait for, and return it when it has ended."""
+    shown, said = 0, ""
     while now.state in UNDER_WAY:
         time.sleep(1)
         now = cairn.move(now.id)
         for step in now.steps[shown:]:
             say(f"{step.cluster}: {step.title}")
-        shown = len(now.steps)
+        shown, note = len(now.steps), printable(now.steps[-1].note) if now.steps else ""
+        if note != said and note.startswith("Waits for"):
+            say(said := note, "yellow")
     return now
 
 

@@ -352,7 +352,7 @@ def _clusters(found: list[ClusterOverview]) -> Group:
             ]
         rows.append((one.name, "own" if one.own else one.reach, *figures))
         texts = [one.why, *(problem.text for problem in (it.problems if it else []))]
-        lines += [Text(f"{one.name}: {_printable(text)}", "yellow") for text in texts if text]
+        lines += [Text(f"{one.name}: {printable(text)}", "yellow") for text in texts if text]
     return Group(table("Cluster,State,>VMs,>Nodes,>Memory,>Storage", rows), *lines)
 
 
@@ -363,15 +363,15 @@ def _listed(found: list[ListedVm]) -> Table:
             f"copy from {one.elsewhere}" if one.elsewhere else one.state,
             one.mirror.age(now) if one.mirror else "",
         )
-        rows.append([_printable(text) for text in (one.name, one.cluster, state, one.node, one.address, copy)])
+        rows.append([printable(text) for text in (one.name, one.cluster, state, one.node, one.address, copy)])
     return table("VM,Cluster,State,Node,Address,Mirror", rows)
 
 
 def _moved(found: Move) -> Group:
-    return Group(*(Text(_printable(one.text), "yellow") for one in found.problems), Text(found.result))
+    return Group(*(Text(printable(one.text), "yellow") for one in found.problems), Text(found.result))
 
 
-def _printable(text: str) -> str:
+def printable(text: str) -> str:
     """Return another cluster's text without what would control the terminal."""
     return "".join(filter(str.isprintable, text))
 

@@ -5,11 +5,13 @@ from __future__ import annotations
 from contextlib import ExitStack
 from datetime import UTC, datetime
 from functools import partialmethod
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from cairn.client import Cairn
 from cairn.errors import Conflict, Forbidden, Missing, Refused, Unavailable
-from cairn.models import Edit, Handover, Move, MoveOrder, Problem, Reach, Role, RunState, Vm, VmState
+from cairn.models import Edit, Handover, Move, MoveOrder, MoveStep, Problem, Reach, Role, RunState, Vm, VmState
 from cairn.server.guests import housekeeper
 from cairn.server.guests.departures import Departures
 from cairn.server.moves import journey
@@ -202,3 +204,15 @@ def test_the_chosen_cluster_is_the_source(world, cairn):
     assert VM in cairn("--cluster", "west", "cluster", "vms")[1]
     assert cairn("--cluster", "west", "cluster", "move", "web1", "--to", "east", "--check")[0] == 0
     assert [name for name, *_other in world.runs] == ["west", "east"]
+
+
+@pytest.mark.parametrize(
+    ("end", "sentence"), [(KeyboardInterrupt(), "The move goes on"), (Unavailable("Gone."), "same command again")]
+)
+def test_the_command_says_what_it_waits_for_and_leaves_behind(cairn, monkeypatch, end, sentence):
+    step = MoveStep(cluster="west", title="Receive", note="Waits for a backup")
+    move = Move(id="m1", order=MoveOrder(vm=VM, to="west"), author="ops1", started=datetime.now(UTC), steps=[step])
+    monkeypatch.setattr(Cairn, "start_move", Mock(return_value=move))
+    monkeypatch.setattr(Cairn, "move", Mock(side_effect=[move, move, end]))
+    code, said = cairn("cluster", "move", VM, "--to", "west")
+    assert (bool(code), said.count(step.note), sentence in said) == (True, 1, True), said
