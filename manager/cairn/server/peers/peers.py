@@ -5,13 +5,13 @@ from __future__ import annotations
 import asyncio
 import logging
 import re
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Iterator
 from typing import TYPE_CHECKING
 
 from pydantic import ValidationError
 
 from cairn.errors import Refused
-from cairn.models import CLUSTER_NAME, ClusterAddress
+from cairn.models import CLUSTER_NAME, ClusterAddress, Trust
 from cairn.private import write_private
 from cairn.server.background import Background
 from cairn.server.peers.link import Link, Transports, is_usable, network
@@ -76,7 +76,7 @@ class Peers(Background):
             name, rest = entry.get("name", ""), {key: value for key, value in entry.items() if key != "name"}
             try:
                 address = ClusterAddress.model_validate(rest)
-                wrong = "" if re.fullmatch(CLUSTER_NAME, name) and name not in found else "name"
+                wrong = "" if re.fullmatch(CLUSTER_NAME, name) and name not in (*found, address.known_as) else "name"
                 wrong = wrong if is_usable(address.url) else "url"
             except ValidationError as error:
                 wrong = str(error.errors()[0]["loc"][0])
@@ -85,7 +85,19 @@ class Peers(Background):
             else:
                 file = self._secrets / name
                 found[name] = address, file.read_text(encoding="ascii") if file.exists() else ""
-        return found, mistakes
+        return found, [*mistakes, *self._wrong_trusts()]
+
+    def _wrong_trusts(self) -> Iterator[str]:
+        """Yield a sentence for each entry of `manager_trusts` that lets nobody in."""
+        entries = self._inventory.declared().trusts
+        if entries is None:
+            yield "manager_trusts can't be read, so no cluster is trusted; site.yml says what is wrong with it."
+        for number, entry in enumerate(entries or []):
+            try:
+                Trust.model_validate(entry)
+            except ValidationError as error:
+                wrong = error.errors()[0]["loc"][0]
+                yield f"manager_trusts[{number}].{wrong} is not valid; correct it in the inventory."
 
     async def _keep(self, wanted: dict[str, tuple[ClusterAddress, str]]) -> None:
         before, now = self.all, {}

@@ -189,7 +189,7 @@ def test_entries_that_were_written_by_hand(bring: Bring) -> None:
     """A wrong one costs only itself."""
     right = {"name": "west", "url": "https://192.0.2.10", "fingerprint": "AB:" * 31 + "AB"}
     wrong = [{"url": "http://192.0.2.10"}, {"url": "https://999.0.0.1"}, {"name": "../x"}, {"fingerprint": "AB"}, {}]
-    entries = [right, *(right | one for one in wrong)]
+    entries = [right, *(right | one for one in wrong), right | {"name": "north", "known_as": "north"}]
     given = {
         "manager_clusters": entries,
         "manager_trusts": [{"name": "a", "hash": "x"}, {"name": "b", "hash": "0" * 64}],
@@ -201,5 +201,6 @@ def test_entries_that_were_written_by_hand(bring: Bring) -> None:
             await peers.follow()
             return list(peers.all), [text.split()[0].removeprefix("manager_clusters") for text in peers.mistakes]
 
-    assert asyncio.run(follow()) == (["west"], ["[1].url", "[2].url", "[3].name", "[4].fingerprint", "[5].name"])
+    named = ["[1].url", "[2].url", "[3].name", "[4].fingerprint", "[5].name", "[6].name", "manager_trusts[0].hash"]
+    assert asyncio.run(follow()) == (["west"], named)
     assert [one.name for one in trusts(inventory)] == ["b"]
