@@ -86,10 +86,11 @@ class Journey:
         """Return a run when it has ended."""
         step.run = run.id
         while run.state in UNDER_WAY:
-            doing = [text for one in run.steps[-1:] for text in (one.title, *one.notes[-1:])]
-            step.state, step.note = run.state, f"Waits for {run.waits}" if run.waits else ": ".join(doing)
+            # At its start, a run may still wait for the step before it, which has just ended.
             time.sleep(LOOK_SECONDS)
             run = _patiently(step, partial(side.run, run.id))
+            doing = [text for one in run.steps[-1:] for text in (one.title, *one.notes[-1:])]
+            step.state, step.note = run.state, f"Waits for {run.waits}" if run.waits else ": ".join(doing)
         return run
 
     def _await_inventories(self) -> None:

@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from cairn.client import Cairn
 from cairn.errors import Conflict, Forbidden, Missing, Refused, Unavailable
-from cairn.models import Edit, Handover, Move, MoveOrder, MoveStep, Problem, Reach, Role, RunState, Vm, VmState
+from cairn.models import Edit, Handover, Move, MoveOrder, MoveStep, Problem, Reach, Role, Run, RunState, Vm, VmState
 from cairn.server.guests import housekeeper
 from cairn.server.guests.departures import Departures
 from cairn.server.moves import journey
@@ -216,3 +216,12 @@ def test_the_command_says_what_it_waits_for_and_leaves_behind(cairn, monkeypatch
     monkeypatch.setattr(Cairn, "move", Mock(side_effect=[move, move, end]))
     code, said = cairn("cluster", "move", VM, "--to", "west")
     assert (bool(code), said.count(step.note), sentence in said) == (True, 1, True), said
+
+
+def test_a_move_does_not_wait_for_its_own_step(monkeypatch):
+    step, notes = MoveStep(cluster="east", title="Send"), []
+    run = Run(id="r1", verb="send", title="Send", author="ops1", queued=datetime.now(UTC), waits="the step before")
+    side = Mock(**{"run.return_value": run.model_copy(update={"state": RunState.DONE, "waits": ""})})
+    monkeypatch.setattr(journey, "time", Mock(sleep=lambda _seconds: notes.append(step.note), monotonic=lambda: 0))
+    journey.Journey(Mock(), side, side)._follow(side, run, step)
+    assert notes == [""]
