@@ -203,8 +203,8 @@ def started_by(user: User, run: Run) -> Run:
     steps = [step.model_copy(update={"notes": [], "effects": []}) for step in run.steps]
     texts = _masked(user, {"title": run.title, "answers": run.answers, "steps": steps}, run.about)
     texts["waits"] = _awaited(user, run.waits)
-    texts["handover"] = None
-    return run.model_copy(update=texts | {"table": "", "problems": problems_for(user, run.problems, run.about)})
+    problems = problems_for(user, run.problems, run.about)
+    return run.model_copy(update={**texts, "table": "", "handover": None, "problems": problems})
 
 
 def claim_for(user: User, claim: Entry) -> Entry | None:

@@ -69,7 +69,7 @@ class Peers(Background):
 
     def _declared(self) -> tuple[dict[str, tuple[ClusterAddress, str]], list[str]]:
         """Return the address and the secret of each cluster, and a sentence for each entry that is wrong."""
-        entries, found, mistakes = self._inventory.declared().clusters, {}, []
+        entries, found, mistakes = self._inventory.declared().clusters, dict[str, tuple[ClusterAddress, str]](), []
         if entries is None:
             mistakes.append("manager_clusters can't be read; site.yml says what is wrong with it.")
         for number, entry in enumerate(entries or []):

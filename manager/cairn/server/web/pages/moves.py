@@ -29,7 +29,8 @@ def _choices(vm: str, source: moves.Side, target: moves.Side) -> list[Field] | N
         raise Missing(f"{source.name} has no VM {vm}.")
     if any(one.declared for one in there.vms if one.name == vm):
         return None
-    pools = [one.name for one in (*there.storage.pools, *there.other_pools) if not one.name.startswith((".", SERVED))]
+    named = [*(one.name for one in there.storage.pools), *(one.name for one in there.other_pools)]
+    pools = [name for name in named if not name.startswith((".", SERVED))]
     kinds = (
         (NETWORK, "Network", [nic.network for nic in found.nics], target.networks()),
         (POOL, "Pool", [disk.pool for disk in found.disks], pools),
