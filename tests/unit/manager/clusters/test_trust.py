@@ -132,7 +132,7 @@ def test_bad_input_changes_nothing(east: Served, west: Served, cairn: Run) -> No
         (["north", west.url, *right], "ops2\ncairn\n", "north: ops2 does not have the role 'change'"),
         (["south", west.url, *right], "\ncairn\n", "Two clusters would be called south"),
         (["east", west.url, *right], "\ncairn\n", "Two clusters would be called east"),
-        (["west", east.url, *right], "n\n", f"west is at {west.url}. Replace that?"),
+        (["west", west.url.replace("127.0.0.1", "localhost"), *right], "n\n", f"west is at {west.url}. Replace that?"),
         (["north", west.url, "--as", "east", *right[2:]], "\ncairn\nn\n", "Replace north's trust in east?"),
     ):
         code, said = cairn("cluster", "add", *words, typed=typed)
