@@ -82,7 +82,8 @@ def test_a_second_factor_is_not_bypassed(east: Served, west: Served, monkeypatch
             other.vms()
         assert wait(lambda: not home.search("shipping1"), 60, pause=0.05)
         monkeypatch.setattr(east.parts.users.factors, "has", "ops1".__eq__)
-        assert len(other.vms()) == len(home.search("west")) == 14
+        assert len(other.vms()) == 14
+        assert wait(lambda: len(home.search("west")) == 14, 60, pause=0.05)
 
 
 @pytest.mark.parametrize(
