@@ -13,8 +13,10 @@ import httpx
 import pytest
 from cairn.cli import main
 from cairn.server.access.guard import COOKIE
+from cairn.server.api.schema import Described
 from cairn.server.inventory.reader import Reader
 from cairn.server.peers import peer
+from fastapi import FastAPI
 
 from ..demo.manager import TOKEN, demo_manager
 from ..demo.served import Served, join, serve
@@ -28,6 +30,8 @@ def start(tmp_path_factory: pytest.TempPathFactory, reader: Reader) -> Iterator[
     """Return a function that serves one more manager until the end of the file."""
     with pytest.MonkeyPatch.context() as monkeypatch, ExitStack() as running:
         monkeypatch.setattr(peer, "ASK_EVERY_SECONDS", 0.2)
+        # With shared routes, only the first application of a process has live pages.
+        monkeypatch.setattr(Described, "include_router", FastAPI.include_router)
 
         def one(app: Callable[..., object] = lambda _parts: None) -> Served:
             parts = demo_manager(tmp_path_factory.mktemp("manager"), reader)
