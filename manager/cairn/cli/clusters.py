@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 import time
 from collections.abc import Iterator
@@ -13,11 +14,11 @@ from pydantic import ValidationError
 
 from cairn.cli import login
 from cairn.cli.command import Yes, command
-from cairn.cli.config import Config, connect
-from cairn.cli.show import say
+from cairn.cli.config import CLUSTER, Config, connect, load
+from cairn.cli.show import printable, say
 from cairn.cli.users import secret
 from cairn.client import Cairn, fingerprint_of
-from cairn.errors import Forbidden, Missing, Refused
+from cairn.errors import Forbidden, Missing, Refused, Unavailable
 from cairn.models import (
     CLUSTER_NAME,
     UNDER_WAY,
@@ -43,13 +44,13 @@ Only = Annotated[list[str] | None, typer.Option("--user", help="Only this user m
 @command(app, "list")
 def list_clusters() -> list[ClusterOverview]:
     """Show the health, room and problems of all clusters."""
-    return connect().clusters()
+    return load().connect().clusters()
 
 
 @command(app, "vms")
 def vms(text: Annotated[list[str] | None, typer.Argument(metavar="WORD...")] = None) -> list[ListedVm]:
     """List the VMs of all clusters, or those with some words in their name, address, node, cluster or groups."""
-    return connect().search(" ".join(text or []))
+    return load().connect().search(" ".join(text or []))
 
 
 @command(app, "move")
@@ -57,7 +58,7 @@ def move(  # noqa: PLR0913 (its options)
     vm: Annotated[str, typer.Argument(metavar="VM")],
     *,
     to: Annotated[str, typer.Option(help="The cluster to which it moves.")],
-    source: Annotated[str, typer.Option("--from", help="The cluster that has it; by default, this one.")] = "",
+    source: Annotated[str, typer.Option("--from", help="The cluster that has it; by default, the chosen one.")] = "",
     network: Mapped = None,
     pool: Mapped = None,
     group: Annotated[str, typer.Option(help="Its group in the other inventory.")] = "",
@@ -66,22 +67,42 @@ def move(  # noqa: PLR0913 (its options)
 ) -> Move:
     """Move a running VM with its disks to another cluster. After a failure, the same command finishes the move."""
     (every_network, networks), (every_pool, pools) = _mapping(network), _mapping(pool)
-    order = MoveOrder(vm=vm or " ", to=to, source=source, group=group, check=check, cancel=cancel)
+    source = source or os.environ.get(CLUSTER, "")
+    try:
+        order = MoveOrder(vm=vm, to=_valid(to), source=source, group=group, check=check, cancel=cancel)
+    except ValidationError:
+        raise Refused(f"{vm!r} can't be the name of a VM; 'cairn cluster vms' shows them.") from None
     chosen = {"network": every_network, "networks": networks, "pool": every_pool, "pools": pools}
-    cairn, shown = connect(), 0
-    now = cairn.start_move(order.model_copy(update=chosen))
+    cairn = load().connect()
+    begun = cairn.start_move(order.model_copy(update=chosen))
+    try:
+        return _watch(cairn, begun)
+    except KeyboardInterrupt:
+        say("The move goes on in the manager. To stop it, cancel its running task in that task's cluster.", "yellow")
+        raise
+    except Unavailable as error:
+        raise Unavailable(*error.problems, "The move may be unfinished; run the same command again.") from error
+
+
+def _watch(cairn: Cairn, now: Move) -> Move:
+    """Show the steps of a move and what they wait for, and return it when it has ended."""
+    shown, said = 0, ""
     while now.state in UNDER_WAY:
         time.sleep(1)
         now = cairn.move(now.id)
         for step in now.steps[shown:]:
             say(f"{step.cluster}: {step.title}")
-        shown = len(now.steps)
+        shown, note = len(now.steps), printable(now.steps[-1].note) if now.steps else ""
+        if note != said and note.startswith("Waits for"):
+            say(said := note, "yellow")
     return now
 
 
 def _mapping(given: list[str] | None) -> tuple[str, dict[str, str]]:
     """Return the new name for all, and those for single old ones."""
     pairs = {old: new for old, _sign, new in (one.rpartition("=") for one in given or ())}
+    if len(pairs) < len(given or ()) or not all(pairs.values()):
+        raise Refused(f"{' '.join(given or ())}: give one new name for all, or one OLD=NEW for each old one.")
     return pairs.pop("", ""), pairs
 
 
@@ -114,10 +135,17 @@ def _confirm(question: str) -> None:
         raise Refused("Nothing was changed.")
 
 
+def _valid(name: str) -> str:
+    if not re.fullmatch(CLUSTER_NAME, name):
+        raise Refused(f"{name!r} can't be the name of a cluster; use up to 63 letters, digits and . _ -.")
+    return name
+
+
 def _check(name: str, url: str, known_as: str) -> None:
     for one in (name, known_as):
-        if not re.fullmatch(CLUSTER_NAME, one):
-            raise Refused(f"{one!r} can't be the name of a cluster; use up to 63 letters, digits and . _ -.")
+        _valid(one)
+    if url == load().url.rstrip("/"):
+        raise Refused(f"{url} is the manager to which you are logged in; give the address of the other one.")
     try:
         ClusterAddress(url=url, fingerprint="0" * 64)
     except ValidationError:
@@ -151,7 +179,7 @@ def remove(name: Name, *, yes: Yes = False) -> None:
     """Stop showing another cluster, and end its trust in this manager. Nothing happens to its VMs."""
     if not yes:
         _confirm(f"Stop showing {name}?")
-    if not connect().remove_cluster(name).trust_ended:
+    if not connect().remove_cluster(_valid(name)).trust_ended:
         say(f"{name} has not ended its trust, but the secret is deleted. There, run: cairn cluster distrust NAME")
 
 
@@ -175,4 +203,4 @@ def limit(name: Name, *, role: Most = None, user: Only = None) -> list[Trust]:
 @command(app, "distrust")
 def distrust(name: Name) -> None:
     """Let nobody come through the manager of another cluster any more. That one isn't asked."""
-    connect().take_trust_back(name)
+    connect().take_trust_back(_valid(name))

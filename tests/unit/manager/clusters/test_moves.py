@@ -5,18 +5,20 @@ from __future__ import annotations
 from contextlib import ExitStack
 from datetime import UTC, datetime
 from functools import partialmethod
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
-from cairn.errors import Conflict, Forbidden, Missing, Refused
-from cairn.models import Edit, Handover, MoveOrder, Problem, Role, RunState, Vm, VmState
+from cairn.client import Cairn
+from cairn.errors import Conflict, Forbidden, Missing, Refused, Unavailable
+from cairn.models import Edit, Handover, Move, MoveOrder, MoveStep, Problem, Reach, Role, Run, RunState, Vm, VmState
 from cairn.server.guests import housekeeper
 from cairn.server.guests.departures import Departures
 from cairn.server.moves import journey
 from cairn.server.peers import peer
 from cairn.server.runs.folder import Folder, Progress
 
-from ..demo.served import join, serve
+from ..demo.served import await_reach, join, serve
 from ..tenants.conftest import Site
 
 VM = "shipping1"
@@ -46,7 +48,7 @@ class World:
             stage = "kept" if run.answers.get("cancel") else NEXT[run.answers.get("ticket", "")]
             self.runs.append((name, stage, run))
             done.handover = Handover(vm=VM, stage=stage, ticket="" if stage in ("left", "dropped") else stage)
-            if stage == self.failing:
+            if stage in self.failing.split():
                 done.state, done.problems, done.handover = RunState.FAILED, [Problem(text="The link is cut.")], None
             elif stage == "arrived":
                 self.place(site, Vm(name=VM, state=VmState.RUNNING, node="node3"))
@@ -158,3 +160,68 @@ def test_a_check_changes_nothing_and_only_its_author_sees_a_move(world):
     assert (move.state, [run.check for *_other, run in world.runs]) == (RunState.DONE, [True, True])
     with world.east.client(users.start(users.person("audit1"), "test")) as viewer, pytest.raises(Missing):
         viewer.move(move.id)
+
+
+@pytest.mark.parametrize(("trusts", "state"), [(True, RunState.DONE), (False, RunState.FAILED)])
+def test_a_silent_target_is_waited_for_after_the_copy(world, monkeypatch, trusts, state):
+    west = world.east.parts.peers.all["west"]
+
+    async def ask(*arguments, answer=west.ask):
+        if world.runs and world.runs[-1][1] == "given":
+            raise Unavailable("Its manager does not answer.")
+        return await answer(*arguments)
+
+    with world.east.client() as home, world.west.client() as there:
+        with monkeypatch.context() as silence:
+            silence.setattr(west, "ask", ask)
+            move = home.start_move(MoveOrder(vm=VM, to="west"))
+            assert wait(lambda: any("west: Its manager" in one.note for one in home.move(move.id).steps), 60, pause=0.1)
+            await_reach(world.east, "west", Reach.UNREACHABLE)
+            if not trusts:
+                there.take_trust_back("east")
+        assert wait(lambda: home.move(move.id).ended, 120, pause=0.1)
+        assert home.move(move.id).state == state
+
+
+def test_a_problem_of_several_steps_is_said_once(world):
+    world.failing = "arriving dropped"
+    assert [one.text for one in moved(world, to="west").problems] == ["The link is cut."]
+
+
+def test_the_form_says_what_is_in_the_way(world, browse):
+    browser, order = browse(), MoveOrder(vm=VM, source="east", to="west")
+    assert "has a VM web1 already" in browser.get("/moves/new?vm=web1").text
+    assert "already" not in browser.get(f"/moves/new?vm={VM}").text
+    with world.west.client() as there:
+        there.give_trust(there.trusts()[0].model_copy(update={"role": Role.LOOK}))
+    assert "for the whole of west" in browser.get(f"/moves/new?vm={VM}").text
+    world.east.parts.moves["m1"] = Move(id="m1", order=order, author="ops1", started=datetime.now(UTC))
+    assert browser.get(f"/moves/new?vm={VM}").headers["location"] == "/moves/m1"
+
+
+def test_the_chosen_cluster_is_the_source(world, cairn):
+    assert cairn("--cluster", "west", "cluster", "list")[0] == 0
+    assert VM in cairn("--cluster", "west", "cluster", "vms")[1]
+    assert cairn("--cluster", "west", "cluster", "move", "web1", "--to", "east", "--check")[0] == 0
+    assert [name for name, *_other in world.runs] == ["west", "east"]
+
+
+@pytest.mark.parametrize(
+    ("end", "sentence"), [(KeyboardInterrupt(), "The move goes on"), (Unavailable("Gone."), "same command again")]
+)
+def test_the_command_says_what_it_waits_for_and_leaves_behind(cairn, monkeypatch, end, sentence):
+    step = MoveStep(cluster="west", title="Receive", note="Waits for a backup")
+    move = Move(id="m1", order=MoveOrder(vm=VM, to="west"), author="ops1", started=datetime.now(UTC), steps=[step])
+    monkeypatch.setattr(Cairn, "start_move", Mock(return_value=move))
+    monkeypatch.setattr(Cairn, "move", Mock(side_effect=[move, move, end]))
+    code, said = cairn("cluster", "move", VM, "--to", "west")
+    assert (bool(code), said.count(step.note), sentence in said) == (True, 1, True), said
+
+
+def test_a_move_does_not_wait_for_its_own_step(monkeypatch):
+    step, notes = MoveStep(cluster="east", title="Send"), []
+    run = Run(id="r1", verb="send", title="Send", author="ops1", queued=datetime.now(UTC), waits="the step before")
+    side = Mock(**{"run.return_value": run.model_copy(update={"state": RunState.DONE, "waits": ""})})
+    monkeypatch.setattr(journey, "time", Mock(sleep=lambda _seconds: notes.append(step.note), monotonic=lambda: 0))
+    journey.Journey(Mock(), side, side)._follow(side, run, step)
+    assert notes == [""]

@@ -82,7 +82,8 @@ def test_a_second_factor_is_not_bypassed(east: Served, west: Served, monkeypatch
             other.vms()
         assert wait(lambda: not home.search("shipping1"), 60, pause=0.05)
         monkeypatch.setattr(east.parts.users.factors, "has", "ops1".__eq__)
-        assert len(other.vms()) == len(home.search("west")) == 14
+        assert len(other.vms()) == 14
+        assert wait(lambda: len(home.search("west")) == 14, 60, pause=0.05)
 
 
 @pytest.mark.parametrize(
@@ -132,7 +133,7 @@ def test_bad_input_changes_nothing(east: Served, west: Served, cairn: Run) -> No
         (["north", west.url, *right], "ops2\ncairn\n", "north: ops2 does not have the role 'change'"),
         (["south", west.url, *right], "\ncairn\n", "Two clusters would be called south"),
         (["east", west.url, *right], "\ncairn\n", "Two clusters would be called east"),
-        (["west", east.url, *right], "n\n", f"west is at {west.url}. Replace that?"),
+        (["west", west.url.replace("127.0.0.1", "localhost"), *right], "n\n", f"west is at {west.url}. Replace that?"),
         (["north", west.url, "--as", "east", *right[2:]], "\ncairn\nn\n", "Replace north's trust in east?"),
     ):
         code, said = cairn("cluster", "add", *words, typed=typed)
@@ -187,3 +188,16 @@ def test_a_cluster_limits_and_ends_a_trust_by_itself(east: Served, cairn: Run) -
         assert cairn("cluster", "limit", "south", "--user", "all")[1].split()[-2:] == ["south", "operate"]
         assert (cairn("cluster", "distrust", "south"), home.trusts()) == ((0, ""), [])
     assert cairn("cluster", "distrust", "south") == (3, "manager_trusts has no cluster south.\n")
+
+
+def test_wrong_names_are_refused(east: Served, cairn: Run) -> None:
+    for words, sentence in (
+        (["distrust", ""], "'' can't be the name of a cluster"),
+        (["remove", "west?", "--yes"], "'west?' can't be the name of a cluster"),
+        (["add", "north", east.url, "--as", "east"], "the manager to which you are logged in"),
+        (["move", "x" * 201, "--to", "west"], "can't be the name of a VM"),
+        (["move", "web1", "--to", "west", "--pool", "a", "--pool", "b"], "give one new name"),
+        (["move", "web1", "--to", "west", "--network", "lan="], "give one new name"),
+    ):
+        code, said = cairn("cluster", *words)
+        assert (code, sentence in said) == (3, True), said
