@@ -88,7 +88,7 @@ def test_the_move_of_a_vm_in_another_cluster_is_checked(console: Console, resize
     console.press("Move to another cluster", ".lead")
     console.see("main h1", "^Move git1 from west to east$")
     console.press("Check", "main form")
-    console.see("#move .said", "^git1 would move to the other cluster")
+    console.see("#move .said", "^git1 would move to east")
     assert not flaws(console, resize, [console.browser.current_url.removeprefix(console.url)])
 
 

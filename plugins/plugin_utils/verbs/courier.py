@@ -25,6 +25,8 @@ class Courier:
     vm: str
     answers: Object  # the target's choices of networks, pools and group
     run: Callable[[str, Object], Object | None]
+    source: str = "this cluster"
+    target: str = "the other cluster"
 
     def send(self, **answers: object) -> Object | None:
         """Take a step in the source."""
@@ -42,12 +44,12 @@ class Courier:
         answer = self.run(RECEIVE, {"ticket": said["ticket"]})
         if said["stage"] == Stage.KEPT:
             if answer is None:
-                raise ResourceError(f"{self.vm} stays here, and the other cluster may still have a copy. {AGAIN}.")
+                raise ResourceError(f"{self.vm} stays in {self.source}, and {self.target} may still have a copy. {AGAIN}.")
             return said
         if answer is None:
-            raise ResourceError(f"{self.vm} belongs to the other cluster now, and may wait there. {AGAIN} to finish.")
+            raise ResourceError(f"{self.vm} belongs to {self.target} now, and may wait there. {AGAIN} to finish.")
         if (last := self.send(ticket=answer["ticket"])) is None:
-            raise ResourceError(f"This cluster has not finished the move of {self.vm}. {AGAIN}.")
+            raise ResourceError(f"The move of {self.vm} is not finished in {self.source}. {AGAIN}.")
         return last
 
     def carry(self, *, cancel: bool = False, check: bool = False) -> str:
@@ -56,14 +58,15 @@ class Courier:
         if said and check:
             answers = self.answers if said["stage"] == Stage.OFFERED else {}
             if not said["ticket"] or self.run(RECEIVE, answers | {"ticket": said["ticket"]}):
-                return f"{self.vm} would {'stay here' if said['stage'] == Stage.KEPT else 'move to the other cluster'}."
+                fate = f"stay in {self.source}" if said["stage"] == Stage.KEPT else f"move to {self.target}"
+                return f"{self.vm} would {fate}."
             raise ResourceError(f"{self.vm} could not move, for the reason above.")
         if said and said["stage"] == Stage.OFFERED:
             said = self.copy(said)
         if said is None:
             raise ResourceError(f"The move of {self.vm} has stopped. {AGAIN}.")
         if self.finish(said)["stage"] == Stage.LEFT:
-            return f"{self.vm} has moved to the other cluster."
+            return f"{self.vm} has moved to {self.target}."
         if not cancel:
-            raise ResourceError(f"{self.vm} stays in this cluster. {AGAIN}.")
-        return f"{self.vm} stays in this cluster."
+            raise ResourceError(f"{self.vm} stays in {self.source}. {AGAIN}.")
+        return f"{self.vm} stays in {self.source}."

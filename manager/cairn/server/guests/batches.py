@@ -52,7 +52,8 @@ class Batches:
         if not (edits := [one.edit for one in found if not one.remarks]):
             return complete
         try:
-            change = self.parts.changes.propose(edits, user, f"{count(len(edits), 'VM')}: added to the inventory")
+            who = count(len(edits), "VM") if edits[1:] else edits[0].host
+            change = self.parts.changes.propose(edits, user, f"{who}: added to the inventory")
             self.parts.changes.apply(change.id, user)
         except Refused as error:
             log.warning("The VMs of the run %s are not added to the inventory: %s", run.id, error)

@@ -50,7 +50,7 @@ class Journey:
         chosen = order.model_dump(include={"network", "networks", "pool", "pools", "group"}, exclude_defaults=True)
         answers = {name: json.dumps(one) if isinstance(one, dict) else one for name, one in chosen.items()}
         try:
-            courier = Courier(order.vm, answers, self._step)
+            courier = Courier(order.vm, answers, self._step, order.source, order.to)
             move.result, state = courier.carry(cancel=order.cancel, check=order.check), RunState.DONE
             if not order.check and move.steps[-1].stage == Stage.LEFT:
                 self._await_inventories()

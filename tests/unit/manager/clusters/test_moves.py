@@ -103,7 +103,7 @@ def having(world):
 
 def test_a_vm_leaves_one_inventory_and_enters_the_other_and_returns(world, cairn):
     code, said = cairn("cluster", "move", VM, "--to", "west", "--network", "lan=office", "--pool", "fast")
-    assert (code, said.splitlines()[0]) == (0, f"{VM} has moved to the other cluster."), said
+    assert (code, said.splitlines()[0]) == (0, f"{VM} has moved to west."), said
     assert [(name, stage, run.author) for name, stage, run in world.runs] == [
         *(("east", "offered", "ops1"), ("west", "arriving", "ops1 via east"), ("east", "given", "ops1")),
         *(("west", "arrived", "ops1 via east"), ("east", "left", "ops1")),
@@ -128,7 +128,7 @@ def test_a_failed_copy_is_ended_in_both_clusters(world):
     world.failing = "given"
     move = moved(world, to="west")
     assert (move.state, [one.text for one in move.problems]) == (RunState.FAILED, ["The link is cut."])
-    assert move.result.startswith(f"{VM} stays in this cluster.")
+    assert move.result.startswith(f"{VM} stays in east.")
     assert [stage for _name, stage, _run in world.runs[-2:]] == ["kept", "dropped"]
     assert having(world) == ["east"]
 
