@@ -154,6 +154,8 @@ def test_without_evpn_the_overlay_stays_and_frr_goes(machines, site):
     del site.tree["nodes"]["vars"]["network_overlays"]["wide"]["evpn"]
     (gap,) = gaps(machines, {"wide": WIDE}, lambda: site.succeed("site"))
     assert gap < 1
-    left = f"dpkg -l | grep '^ii  frr '; bridge fdb show | grep -F {SWITCH}; ls /etc/*/*/*cairn-evpn*"
+    # What the kernel has learned from the switch's last packets expires by itself.
+    lasting = f"bridge fdb show | grep -F {SWITCH} | grep -E 'permanent|static|extern_learn'"
+    left = f"dpkg -l | grep '^ii  frr '; {lasting}; ls /etc/*/*/*cairn-evpn*"
     assert [machines.ask(node, left) for node in ("node1", "node2")] == ["", ""]
     site.unchanged()
