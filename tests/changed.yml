@@ -74,7 +74,7 @@ minutes:
   test-pci: 20
   test-pools: 120
   test-random: 60
-  test-relocation: 50
+  test-relocation: 25
   test-reinstall: 25
   test-release: 25
   test-removal: 40

@@ -233,9 +233,7 @@ def move_to_cluster(console: Console, vm: str, cluster: str, **choices: str) -> 
         console.choose(f'select[name$=".{old}"]', new)
     console.press("Move", "main form")
     console.see("#move .said")
-    assert console.one("#move").text.endswith(f"{vm} has moved to {cluster}.\nOpen {vm}"), console.one(
-        "#move"
-    ).text
+    assert console.one("#move").text.endswith(f"{vm} has moved to {cluster}.\nOpen {vm}"), console.one("#move").text
     assert not console.browser.find_elements(By.CSS_SELECTOR, "#move .effects"), console.one("#move").text
     console.press(f"Open {vm}")
     console.see(".switch [aria-current]", f"^{cluster}$")

@@ -155,6 +155,9 @@ class Line:
 class Departure(Transfer):
     """The migration of one guest to the node that a ticket names."""
 
+    # The switch of the disks and both clusters' records add to the pause, so less of it is left for the memory.
+    first_pause = 10
+
     def __init__(self, store: Store, ticket: Move, settings: Object, check: Callable[[Any], tuple[str, list[Small]]]):
         """`check` gets the claimed guest. It returns the XML that the target expects, and the small volumes."""
         super().__init__(Unwritten(ticket.vm, ticket.target), settings)

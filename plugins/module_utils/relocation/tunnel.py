@@ -130,9 +130,19 @@ def cut(link: socket.socket) -> None:
         socket.socket.shutdown(link, socket.SHUT_RDWR)
 
 
+def gathered(link: ssl.SSLSocket) -> memoryview:
+    """Return what has arrived, about a full record. QEMU makes a record of 18 bytes for two empty pages."""
+    found = bytearray(link.recv(RECORD_BYTES))
+    # An error comes again with the next call, when these bytes have been passed on.
+    with suppress(OSError):
+        while 0 < len(found) < RECORD_BYTES and (part := link.recv(RECORD_BYTES - len(found))):
+            found += part
+    return memoryview(found)
+
+
 def pump(one: ssl.SSLSocket, other: ssl.SSLSocket, passed: Callable[[], None] = lambda: None) -> None:
     """Pass bytes both ways until either connection ends. One thread does both, as OpenSSL demands."""
-    waiting = {one: b"", other: b""}
+    waiting = dict.fromkeys((one, other), memoryview(b""))
     for link in waiting:
         link.setblocking(False)
     while True:
@@ -141,7 +151,7 @@ def pump(one: ssl.SSLSocket, other: ssl.SSLSocket, passed: Callable[[], None] = 
         for source, to in ((one, other), (other, one)):
             try:
                 for _record in range(RECORDS_IN_A_ROW):
-                    if not (data := waiting[to] or source.recv(RECORD_BYTES)):
+                    if not (data := waiting[to] or gathered(source)):
                         return
                     waiting[to] = data
                     waiting[to] = data[to.send(data) :]

@@ -44,7 +44,9 @@ class Courier:
         answer = self.run(RECEIVE, {"ticket": said["ticket"]})
         if said["stage"] == Stage.KEPT:
             if answer is None:
-                raise ResourceError(f"{self.vm} stays in {self.source}, and {self.target} may still have a copy. {AGAIN}.")
+                raise ResourceError(
+                    f"{self.vm} stays in {self.source}, and {self.target} may still have a copy. {AGAIN}."
+                )
             return said
         if answer is None:
             raise ResourceError(f"{self.vm} belongs to {self.target} now, and may wait there. {AGAIN} to finish.")

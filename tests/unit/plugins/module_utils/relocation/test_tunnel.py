@@ -89,6 +89,21 @@ def test_bytes_pass_both_ways_at_once(nodes, door, kind):
                 tunnel.exactly(link, 1)
 
 
+def test_tiny_records_are_passed_on_together_even_before_an_error():
+    arrived = [b"x" * 18] * 1000
+
+    def recv(most):
+        if not arrived:
+            raise ConnectionResetError
+        arrived[0:1], part = filter(None, [arrived[0][most:]]), arrived[0][:most]
+        return part
+
+    link = SimpleNamespace(recv=recv)
+    assert [len(tunnel.gathered(link)) for _call in range(2)] == [tunnel.RECORD_BYTES, 18_000 - tunnel.RECORD_BYTES]
+    with pytest.raises(ConnectionResetError):
+        tunnel.gathered(link)
+
+
 @pytest.fixture
 def stand_in(tmp_path, monkeypatch):
     """The path of a stand-in that answers each cookie with the same in capitals."""
