@@ -285,6 +285,7 @@ first:
     run: [test-relocation]
     paths:
       - playbooks/{vm/{send,receive,move_to_cluster},steps/ticket}.yml
+      - manager/cairn/server/moves
       - plugins/*/{relocation,operations/custody.py,verbs/courier.py,{verbs,vm}/relocation.py,{vm_send,vm_receive,cluster_move}.py}
   - what: the second cluster
     run: [test-mirror]

@@ -51,18 +51,11 @@ class Pace:
     """
 
     def __init__(
-        self,
-        longest_pause: int,
-        gibibytes: float,
-        now: float,
-        *,
-        plain: bool = False,
-        start: float = START,
-        first_pause: int = FIRST_PAUSE,
+        self, longest_pause: int, gibibytes: float, now: float, *, plain: bool = False, start: float = START
     ) -> None:
         """`now` is a monotonic time, and `start` the seconds in which a node must start a QEMU."""
         self.plain = plain
-        self.limit, self.pause = longest_pause, min(first_pause, longest_pause)
+        self.limit, self.pause = longest_pause, min(FIRST_PAUSE, longest_pause)
         self.deadline = now + start + SETUP + SETUP_PER_GIB * gibibytes
         self.progress: Object = {}
         self.futile = 0

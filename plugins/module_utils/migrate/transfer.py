@@ -95,8 +95,6 @@ def discard_own_copy(name: str) -> None:
 class Transfer:
     """The migration of one guest from this node. `run` carries it out; other threads may watch and cancel it."""
 
-    first_pause = pace.FIRST_PAUSE
-
     def __init__(self, record: Record, settings: Object) -> None:
         """`settings` has the target's `address` and `uri`, `pause_ms`, `streams` and `start_timeout`."""
         self.record, self.settings, self.status = record, settings, Status(record.name)
@@ -194,9 +192,8 @@ class Transfer:
         raise ResourceError(self.why)
 
     def _pace(self, gibibytes: float, *, plain: bool = False) -> pace.Pace:
-        start, now = self.settings.get("start_timeout", pace.START), time.monotonic()
-        longest = self.settings["pause_ms"]
-        return pace.Pace(longest, gibibytes, now, plain=plain, start=start, first_pause=self.first_pause)
+        start = self.settings.get("start_timeout", pace.START)
+        return pace.Pace(self.settings["pause_ms"], gibibytes, time.monotonic(), plain=plain, start=start)
 
     def _rejoin(self) -> None:
         self._domain = running_domain(connect(LOCAL), self.record.name)

@@ -38,6 +38,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.relocation.rpc import St
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
 
+# Milliseconds for the last of the memory. The switch of the disks and both clusters' records add to the pause.
+FIRST_PAUSE = 10
+
 
 @dataclass(frozen=True)
 class Small:
@@ -155,9 +158,6 @@ class Line:
 class Departure(Transfer):
     """The migration of one guest to the node that a ticket names."""
 
-    # The switch of the disks and both clusters' records add to the pause, so less of it is left for the memory.
-    first_pause = 10
-
     def __init__(self, store: Store, ticket: Move, settings: Object, check: Callable[[Any], tuple[str, list[Small]]]):
         """`check` gets the claimed guest. It returns the XML that the target expects, and the small volumes."""
         super().__init__(Unwritten(ticket.vm, ticket.target), settings)
@@ -176,6 +176,11 @@ class Departure(Transfer):
             )
             self.line.listen(socket.create_server(path, family=socket.AF_UNIX), target.serve)
             super().run()
+
+    def _pace(self, gibibytes: float, *, plain: bool = False) -> pace.Pace:
+        found = super()._pace(gibibytes, plain=plain)
+        found.pause = min(found.pause, FIRST_PAUSE)
+        return found
 
     def _plan(self, domain: Any) -> tuple[int, Object]:
         libvirt, (xml, small) = binding(), self.check(domain)

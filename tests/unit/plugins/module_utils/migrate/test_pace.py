@@ -9,9 +9,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.migrate.pace import Pace
 GIB = 2**30
 
 
-def copy(sizes, limit=2000, **more):
+def copy(sizes, limit=2000):
     """Return the pace after passes of these sizes, one a second, and the pause after each."""
-    found, pauses = Pace(limit, 1, 0, **more), []
+    found, pauses = Pace(limit, 1, 0), []
     for number, size in enumerate(sizes, 1):
         stats = {"data_total": GIB, "data_processed": number, "data_remaining": size, "memory_iteration": number}
         found.see(stats, number)
@@ -27,7 +27,6 @@ def test_a_copy_that_converges_keeps_the_short_pause_however_long_it_takes():
 def test_the_pause_rises_in_small_steps_up_to_the_limit():
     assert copy([GIB] * 8, limit=700)[1] == [300, 300, 375, 469, 586, 700, 700, 700]
     assert set(copy([GIB] * 8, limit=50)[1]) == {50}
-    assert copy([GIB] * 30, first_pause=10)[1][::29] == [10, 2000]
 
 
 def test_a_guest_that_is_too_busy_is_given_up():
