@@ -8,7 +8,7 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from selenium.common.exceptions import NoSuchElementException, StaleElementReferenceException
+from selenium.common.exceptions import NoSuchElementException, StaleElementReferenceException, WebDriverException
 from selenium.webdriver import Chrome, ChromeOptions
 from selenium.webdriver.chrome.service import Service
 from selenium.webdriver.common.by import By
@@ -79,6 +79,10 @@ class Console:
                     return
             except (NoSuchElementException, StaleElementReferenceException):
                 pass
+            except WebDriverException as error:
+                # What Chromium says of an element while the whole page is replaced.
+                if "does not belong to the document" not in str(error):
+                    raise
             time.sleep(0.1)
         text = self.browser.find_element(By.TAG_NAME, "body").text
         raise AssertionError(f"{what} did not appear at {self.browser.current_url}:\n{text}")
