@@ -74,7 +74,7 @@ minutes:
   test-pci: 20
   test-pools: 120
   test-random: 60
-  test-relocation: 25
+  test-relocation: 35
   test-reinstall: 25
   test-release: 25
   test-removal: 40
@@ -88,7 +88,7 @@ minutes:
   test-services:external: 20
   test-services:services: 25
   test-vlans: 10
-  test-vmware: 40
+  test-vmware: 20
   test-wide: 50
   test-xcp: 30
 
