@@ -14,7 +14,7 @@
   tasks:
     - name: Get the snapshots
       cairn.hci.vm_snapshot_info:
-        name: "{{ _asked.vms_at[inventory_hostname] | default(vms | default(vm | default([]), true), true) | cairn.hci.comma_separated or omit }}"
+        name: "{{ _asked.vms_at[inventory_hostname] | default(vms | default(vm | default([], true), true), true) | cairn.hci.comma_separated or omit }}"
       register: snapshots_found
 
     - name: Show the snapshots

@@ -43,7 +43,7 @@ def test_each_play_on_localhost_gets_inventory_dir():
         for play in yaml.safe_load(text)
         if isinstance(play, dict)
         and "localhost" in str(play.get("hosts")).replace("hostvars['localhost']", "")
-        and "vars/localhost.yml" not in play.get("vars_files", [])
+        and not any(file.endswith("vars/localhost.yml") for file in play.get("vars_files", []))
     ]
     assert lacking == []
 

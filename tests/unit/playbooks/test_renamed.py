@@ -55,6 +55,7 @@ def output(play: Play, task: dict[str, Any], **variables: Any) -> str:
 
 def test_the_role_network_says_what_it_leaves_undone(play: Play) -> None:
     links: dict[str, Any] = {kind: [] for kind in ("interfaces", "bonds", "vlans", "bridges", "overlays", "absent")}
-    plan = {"nodes": {"node1": links | {"in_use": True, "left_out": False}}}
-    text = output(play, {"ansible.builtin.import_role": {"name": "cairn.hci.network"}}, cairn_plan=plan)
+    plan = {"nodes": {"node1": links | {"in_use": True, "left_out": False}}, "evpn": None}
+    role = {"ansible.builtin.import_role": {"name": "cairn.hci.network"}}
+    text = output(play, role, cairn_plan=plan, cairn_node={})
     assert "The network of node1 is in use, and has not changed yet." in text

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 import pytest
 import yaml
-from ansible.plugins.filter.core import ternary, to_bool
+from ansible.plugins.filter.core import regex_escape, ternary, to_bool
 from ansible_collections.cairn.hci.plugins.filter.named import comma_separated, named
 from jinja2 import Environment
 
@@ -22,6 +22,7 @@ JINJA = Environment(autoescape=True)
 JINJA.filters |= {
     "bool": to_bool,
     "ternary": ternary,
+    "regex_escape": regex_escape,
     "expanduser": os.path.expanduser,
     "realpath": os.path.realpath,
     "cairn.hci.comma_separated": comma_separated,

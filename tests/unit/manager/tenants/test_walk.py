@@ -196,6 +196,10 @@ def test_a_stranger_is_a_stranger_through_another_manager_too(site: Site, abroad
     answers = walk(site, abroad, "erp1", "office", change, run, only=bool)
     assert len(answers) > 180
     assert found_in({key: (status, asked.sub("X", text)) for key, (status, text) in answers.items()}, FOREIGN) == {}
+    assert answers.pop("GET /moves/new")[0] == 303  # To the home manager's own form, which refuses a tenant of west.
+    forms = [abroad.get(f"/moves/new?vm={vm}", follow_redirects=True).text for vm in ("erp1", "web1")]
+    assert all("for the whole of west" in text for text in forms)
+    assert FOREIGN.findall(asked.sub("X", "".join(forms))) == []
     for address, (status, text) in answers.items():
         if NOT_FOR_VISITORS.fullmatch(address):
             assert (status, ONLY_DIRECTLY in unescape(text)) == (403, True), address

@@ -47,7 +47,7 @@ def test_the_vms_of_a_batch_that_left_one_behind_get_into_the_inventory(desk: De
     nics = [{"vm_nics": [{"network": "lan", "mac": f"00:50:56:00:00:0{number}"}]} for number in range(3)]
     run.table = "To keep:\n" + inventory_lines({f"old{at}": IMPORTED | own for at, own in enumerate(nics)})
     housekeeper = Housekeeper(desk.parts)
-    for names, title in ((["old0", "old1"], "2 VMs"), (["old2"], "1 VM")):
+    for names, title in ((["old0", "old1"], "2 VMs"), (["old2"], "old2")):
         for name in names:
             desk.has(name, ["lan"], [2 * GIB], declared=False)
         housekeeper.look()

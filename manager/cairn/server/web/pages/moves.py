@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from urllib.parse import urlencode
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import SERVED
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import is_served
 from fastapi import APIRouter
 from fastapi.responses import RedirectResponse, Response
 from pydantic import ValidationError
@@ -30,7 +30,7 @@ def _choices(vm: str, source: moves.Side, target: moves.Side) -> list[Field] | N
     if any(one.declared for one in there.vms if one.name == vm):
         return None
     named = [*(one.name for one in there.storage.pools), *(one.name for one in there.other_pools)]
-    pools = [name for name in named if not name.startswith((".", SERVED))]
+    pools = [name for name in named if not name.startswith(".") and not is_served(name)]
     kinds = (
         (NETWORK, "Network", [nic.network for nic in found.nics], target.networks()),
         (POOL, "Pool", [disk.pool for disk in found.disks], pools),

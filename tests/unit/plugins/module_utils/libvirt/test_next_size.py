@@ -39,7 +39,7 @@ def test_the_registry_has_the_sizes_of_stopped_vms() -> None:
         "db1": "<domain><memory>2097152</memory><vcpu>1</vcpu></domain>",
         "odd1": "<domain><memory unit='GiB'>1</memory><vcpu>1</vcpu></domain>",
     }
-    store = SimpleNamespace(entries=lambda _name: dict(texts))
+    store = SimpleNamespace(entries=lambda _name: dict(texts), read=lambda _table: {})
     connection: Any = SimpleNamespace(store=lambda _pool: nullcontext(store))
     assert registry.interfaces(connection, {"vms"})["vm_sizes"] == {
         "web1": {"vcpus": 2, "memory": GIB},

@@ -43,6 +43,7 @@ UNCLAIMED = {
     "agent/vm": "Pacemaker's starts, stops and failovers never wait",
     "agent/power": "a UPS that runs empty can't wait",
     "agent/storage_vm": "Ceph, and so the store, needs these VMs",
+    "relocation/gate": "its copy is no VM of this cluster until relocation/copy claims and installs it",
     "migrate/service": "it lets go what a dead snapshot has kept still, whose claim has ended",
     "benchmark/probe": "its `admit` is about connections",
     **dict.fromkeys(
