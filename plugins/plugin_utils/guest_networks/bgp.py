@@ -115,8 +115,11 @@ def _check_addresses(inventory: Inventory) -> Iterator[str]:
     for one in options.get("neighbors") or []:
         if node := own.get(one["address"]):
             yield mistake(EVPN, f"{EVPN}.neighbors: {one['address']} is {node}; list only machines outside.")
-        if isinstance(ip.address(one["address"]), ipaddress.IPv6Address):
+        found = ip.address(one["address"])
+        if isinstance(found, ipaddress.IPv6Address):
             yield mistake(EVPN, f"{EVPN}.neighbors: {one['address']} has IPv6; use its IPv4 address.")
+        elif found and not ip.is_host(found):
+            yield mistake(EVPN, f"{EVPN}.neighbors: {found} can't be another machine; use the neighbor's own address.")
     for text in options.get("endpoints") or []:
         try:
             ipaddress.IPv4Network(text)
