@@ -14,3 +14,4 @@ bugfixes:
   - A run that finds the cluster locked by the manager no longer advises ``cluster_lock=false``.
   - manager - After Ctrl-C, ``cairn`` says that the task goes on, and how to cancel it.
   - manager - ``cairn`` no longer folds an ID over two lines, nor any row when its output goes to a pipe or file.
+  - manager - A refused screen, console or shell no longer leaves a traceback in the journal.

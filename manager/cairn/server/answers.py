@@ -26,10 +26,7 @@ async def answer(connection: Request | WebSocket, error: Exception) -> Response:
     headers = {"Allow": ", ".join(_methods(connection))} if refused.status == 405 else None
     if isinstance(refused, TooLarge):  # Otherwise, the server would read the gigabytes, only to drop them.
         headers = {"Connection": "close"}
-    reply = JSONResponse({"problems": problems}, refused.status, headers)
-    if isinstance(connection, WebSocket):
-        await connection.send_denial_response(reply)
-    return reply
+    return JSONResponse({"problems": problems}, refused.status, headers)
 
 
 def _methods(connection: Request | WebSocket) -> list[str]:

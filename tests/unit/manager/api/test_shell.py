@@ -12,7 +12,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from cairn.client import Cairn
 from cairn.models import NodeState, Program, Role
 from cairn.server.shells import Shells
-from starlette.testclient import WebSocketDenialResponse
+from starlette.testclient import TestClient, WebSocketDenialResponse
 
 from ..demo.manager import TOKEN
 from .test_access import log_in, page_token, redeclare
@@ -40,6 +40,20 @@ def test_only_an_administrator_gets_a_shell(visit, manager, user):
     assert (refusal(client)[0], client.get("/nodes/node1/shell").status_code) == (403, 403)
     assert "/nodes/node1/shell" not in client.get("/nodes/node1").text
     assert manager.shells.all == []
+
+
+def test_a_refused_handshake_gets_one_answer(visit):
+    app, sent = visit().app, []
+
+    async def recorded(scope, receive, send):
+        async def record(message):
+            sent.append(message["type"])
+            await send(message)
+
+        await app(scope, receive, record)
+
+    assert refusal(TestClient(recorded), Origin="https://cairn")[0] == 401
+    assert sent == ["websocket.http.response.start", "websocket.http.response.body"]
 
 
 def test_no_lower_token_and_no_other_site_gets_one(visit, manager):
