@@ -10,6 +10,8 @@ cairn-mirrored down   Take them all down, when the node is erased. Their data st
 While it is stopped, the volumes go on working; but one that loses its peer then waits for the service.
 """
 
+# pylint: disable=ansible-bad-function
+
 from __future__ import annotations
 
 import os

@@ -9,6 +9,7 @@ Private to the collection. Programs on the nodes use it without Ansible.
 from __future__ import annotations
 
 from collections.abc import Callable, Container, Mapping
+from typing import TypeAlias
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import child
@@ -21,7 +22,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 # What connects a VM to the world, or can't be used twice.
 SHARED = ("interface", "hostdev", "filesystem", "redirdev", "smartcard", "shmem", "vsock", "lease")
 # An image in Ceph, or what lets a disk use a file.
-Copy = str | Callable[[ET.Element], None]
+Copy: TypeAlias = "str | Callable[[ET.Element], None]"
 
 
 def to_ceph(disk: ET.Element, image: str) -> None:

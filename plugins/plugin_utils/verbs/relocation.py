@@ -9,7 +9,7 @@ Private to the collection.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from typing import Any, cast
+from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils import library
 from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import Move, Stage
@@ -214,7 +214,8 @@ def _free_memory(run: Run, node: str) -> int:
 
 def receive_plan(run: Run) -> Object:
     """Return the `nodes` that may take the VM, the best first, and the `step` that gives it to Pacemaker."""
-    vm, plan = run.asked["vm"], cast("Plan", plain(run.result("cairn_plan")))
+    vm = run.asked["vm"]
+    plan: Plan = plain(run.result("cairn_plan"))
     spec = next((one for one in plan["ha_vms"] if one["name"] == vm), None)
     if spec is None:
         text = f"Nothing was changed: only Pacemaker's VMs can arrive; remove vm_node or vm_ha: false for {vm}."

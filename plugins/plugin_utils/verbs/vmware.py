@@ -28,7 +28,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm import foreign, forei
 SOURCE = re.compile(r"vmware://(?:([^/:]+)@)?(\[[0-9a-f:]+\]|[\w.-]+)(?::(\d{1,5}))?/?")
 # A network here, and the VLAN in place of the old one.
 TARGET = re.compile(r"([^:]*)(?::([0-9]{1,4}))?")
-EXAMPLES = {"networks": '{"VM Network": "lan"}', "pools": '{"datastore1": "vms"}', "names": '{"Web Server": "web9"}'}
+MAPPINGS = {"networks": '{"VM Network": "lan"}', "pools": '{"datastore1": "vms"}', "names": '{"Web Server": "web9"}'}
 UNCHANGED = "Nothing was changed."
 
 
@@ -37,7 +37,7 @@ def read_mapping(run: Run, name: str) -> dict[str, str]:
     found = foreign.from_json(run.get(name)) or {}
     if isinstance(found, Mapping) and all(isinstance(new, str) for new in found.values()):
         return {str(old): new for old, new in found.items()}
-    example = f"""-e '{{"{name}": {EXAMPLES[name]}}}'"""
+    example = f"""-e '{{"{name}": {MAPPINGS[name]}}}'"""
     run.refuse("bad_choice", f"{name}: this is no dictionary of names; give it as JSON, such as {example}.", field=name)
     return {}
 
@@ -67,7 +67,7 @@ def import_vmware(run: Run) -> Object:
         run.refuse("bad_choice", f"bus: choose virtio, scsi, sata or ide. {UNCHANGED}", field="bus")
     if not re.fullmatch(r"([1-9][0-9]{0,8})?", str(run.get("shutdown_timeout") or "")):
         run.refuse("bad_choice", f"shutdown_timeout: give it in seconds. {UNCHANGED}", field="shutdown_timeout")
-    answers = {name: read_mapping(run, name) for name in EXAMPLES}
+    answers = {name: read_mapping(run, name) for name in MAPPINGS}
     for name in (new for new in answers["names"].values() if not NAME.fullmatch(new)):
         run.refuse("bad_choice", f"names: {name!r} must consist of letters, digits, and . _ -", field="names")
     return list_vmware(run)

@@ -55,8 +55,10 @@ class MirroredPools(LocalPools):
     @contextmanager
     def changing(self, current: Object | None, wanted: Object) -> Iterator[Group]:
         """Before a pool is made, clear away what an earlier one has left."""
-        making = nullcontext() if current else remains.cleared(wanted["name"])
-        with super().changing(current, wanted) as group, making:
+        with (
+            super().changing(current, wanted) as group,
+            nullcontext() if current else remains.cleared(wanted["name"]),
+        ):
             yield group
 
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:

@@ -137,6 +137,7 @@ class StoredPool(Pool):
     @contextmanager
     def qemu_image(self, name: str, snapshot: str | None = None) -> Iterator[QemuImage]:
         """Yield a temporary file, and keep what was written to it."""
+        # pylint: disable-next=contextmanager-generator-missing-cleanup
         with self.open(name, snapshot=snapshot) as volume, tempfile.NamedTemporaryFile(dir=SCRATCH) as file:
             Path(file.name).write_bytes(before := volume.read(0, volume.size()))
             yield QemuImage(file.name)
