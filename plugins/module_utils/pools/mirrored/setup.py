@@ -55,10 +55,9 @@ class MirroredPools(LocalPools):
     @contextmanager
     def changing(self, current: Object | None, wanted: Object) -> Iterator[Group]:
         """Before a pool is made, clear away what an earlier one has left."""
-        with (
-            super().changing(current, wanted) as group,
-            nullcontext() if current else remains.cleared(wanted["name"]),
-        ):
+        making = nullcontext() if current else remains.cleared(wanted["name"])
+        # pylint: disable-next=confusing-with-statement
+        with super().changing(current, wanted) as group, making:
             yield group
 
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:
