@@ -32,7 +32,7 @@ def fits(value, kind: str, *, sent: bool = False) -> bool:
     """Whether a value has a type. A record that is `sent` has exactly the fields of its constructor."""
     if pair := re.fullmatch(r"\((.+?) -> (.+)\) map", kind):
         return isinstance(value, dict) and all(fits(key, pair[1]) and fits(one, pair[2]) for key, one in value.items())
-    name, last = kind.rpartition(" ")[::2]
+    name, _space, last = kind.rpartition(" ")
     if last == "set":
         return isinstance(value, list) and all(fits(one, name) for one in value)
     if last == "record":

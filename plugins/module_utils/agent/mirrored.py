@@ -10,8 +10,6 @@ cairn-mirrored down   Take them all down, when the node is erased. Their data st
 While it is stopped, the volumes go on working; but one that loses its peer then waits for the service.
 """
 
-# pylint: disable=ansible-bad-function
-
 from __future__ import annotations
 
 import os
@@ -134,7 +132,7 @@ class Service:
                 self.round()
                 seen, due = now, time.monotonic() + (BUSY_SECONDS if self.node.is_busy else SWEEP_SECONDS)
                 time.sleep(HANDLER_SECONDS)
-        sys.exit(0)
+        raise SystemExit(0)
 
     def round(self) -> None:
         """Take the next step for each copy, and note what Pacemaker must learn."""

@@ -207,8 +207,7 @@ def starts(names: Sequence[str], node: str, begin: float) -> Iterator[tuple[str,
         return not seen.keys().isdisjoint(left)
 
     while left and wait(one_runs, FAILOVER_SECONDS, pause=0.5):
-        # pylint: disable-next=stop-iteration-return
-        left.remove(name := next(name for name in left if name in seen))
+        left.remove(name := min(seen.keys() & left, key=left.index))
         yield name, seen[name]
     yield from ((name, None) for name in left)
 

@@ -72,17 +72,15 @@ def open_store(seconds: int = TIMEOUT_SECONDS) -> Iterator[Store | None]:
     Nothing takes longer than `seconds`. The connection is not that of any pool, so a job whose disks hang doesn't lose
     its claim.
     """
-    if store := OPEN.get():
-        yield store
-        return
     with ExitStack() as stack:
-        try:
-            if home := home_pool():
-                store = stack.enter_context(stack.enter_context(connection(options_here(seconds))).store(home))
-        except NotInstalled:
-            store = None
-        except ResourceError as error:
-            raise StoreSilent(error.sentence) from error
-        OPEN.set(store)
-        stack.callback(OPEN.set, None)
+        if not (store := OPEN.get()):
+            try:
+                if home := home_pool():
+                    store = stack.enter_context(stack.enter_context(connection(options_here(seconds))).store(home))
+            except NotInstalled:
+                store = None
+            except ResourceError as error:
+                raise StoreSilent(error.sentence) from error
+            OPEN.set(store)
+            stack.callback(OPEN.set, None)
         yield store

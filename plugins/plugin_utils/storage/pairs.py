@@ -103,8 +103,7 @@ class Pairs:
                 f"node, or move the copy with {CHANGE} first.",
             )
         elif first in able:
-            # pylint: disable-next=stop-iteration-return
-            self.take(vm, first, next(name for name in pair if name != first), able)
+            self.take(vm, first, pair[1] if first == pair[0] else pair[0], able)
         else:
             # Both nodes are missing, so the VM is left alone, and needs no room.
             self.nodes[vm.name] = list(pair)

@@ -74,8 +74,8 @@ class Wishes:
 
     def controllers_of(self, host: Host) -> list[str]:
         """The controllers that are named for a host."""
-        pairs = (one.partition("/")[::2] for one in self.controllers)
-        return list(dict.fromkeys(address.lower() for name, address in pairs if name in (host.name, host.address)))
+        pairs, names = (one.partition("/") for one in self.controllers), (host.name, host.address)
+        return list(dict.fromkeys(address.lower() for name, _slash, address in pairs if name in names))
 
 
 def new_hosts(pool: Pool, old: Cluster, wishes: Wishes) -> list[Host]:

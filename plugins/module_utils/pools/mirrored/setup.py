@@ -9,7 +9,7 @@ Private to the collection.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import contextmanager, nullcontext
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.config_file import write_atomically
@@ -55,9 +55,9 @@ class MirroredPools(LocalPools):
     @contextmanager
     def changing(self, current: Object | None, wanted: Object) -> Iterator[Group]:
         """Before a pool is made, clear away what an earlier one has left."""
-        making = nullcontext() if current else remains.cleared(wanted["name"])
-        # pylint: disable-next=confusing-with-statement
-        with super().changing(current, wanted) as group, making:
+        with super().changing(current, wanted) as group, ExitStack() as stack:
+            if not current:
+                stack.enter_context(remains.cleared(wanted["name"]))
             yield group
 
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:

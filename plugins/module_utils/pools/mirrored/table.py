@@ -160,7 +160,6 @@ class Contents:
 @contextmanager
 def opened() -> Iterator[Store]:
     """Open the store. All calls inside share the connection."""
-    # pylint: disable-next=contextmanager-generator-missing-cleanup
     with open_store() as store:
         if store is None:
             raise StoreSilent("A mirrored pool needs the cluster's store, but this node is in no cluster.")

@@ -13,7 +13,7 @@ from __future__ import annotations
 import tempfile
 import uuid
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from functools import partial
 from pathlib import Path
 from threading import RLock
@@ -137,8 +137,9 @@ class StoredPool(Pool):
     @contextmanager
     def qemu_image(self, name: str, snapshot: str | None = None) -> Iterator[QemuImage]:
         """Yield a temporary file, and keep what was written to it."""
-        # pylint: disable-next=contextmanager-generator-missing-cleanup
-        with self.open(name, snapshot=snapshot) as volume, tempfile.NamedTemporaryFile(dir=SCRATCH) as file:
+        with ExitStack() as stack:
+            volume = stack.enter_context(self.open(name, snapshot=snapshot))
+            file = stack.enter_context(tempfile.NamedTemporaryFile(dir=SCRATCH))
             Path(file.name).write_bytes(before := volume.read(0, volume.size()))
             yield QemuImage(file.name)
             if (after := Path(file.name).read_bytes()) != before:

@@ -128,7 +128,6 @@ class Table:
 def opened(pool: str) -> Iterator[Table]:
     """Open the table for reading. Raise PoolSilent."""
     try:
-        # pylint: disable-next=contextmanager-generator-missing-cleanup
         with open_store() as store:
             if store is None:
                 raise NotInstalled(f"This node has no store yet, and so no pool {pool}; run site.yml.")

@@ -22,7 +22,6 @@ from .forms import Form, Page
 # These write nothing, or only decide about what a form has proposed.
 OTHERS = ("/alerts/", "/login", "/logout", "/me/", "/users", "/problems/", "/changes/", "/runs/")
 OTHERS += ("/uploads", "/images/", "/import/")  # These need a file; see test_guests.py.
-OTHERS += ("/vmware", "/moves")  # These need a vCenter or another cluster; see test_vmware.py and test_moves.py.
 ELSEWHERE = ("/handbook", "/history", "/search", "/changes", "/runs", "/api", "/me")
 # What a group may set for all its VMs, and what somebody wants instead for one of them. None can be a default.
 INHERITED: dict[str, tuple[Any, Any]] = {
@@ -103,6 +102,9 @@ def check_defaults(desk: Desk, action: str, values: dict[str, str]) -> None:
         or ("/items/" in action and not action.endswith(("/new", "/detach")))
     ):
         assert found == "", action
+    elif action == "/vmware":  # It says what is missing.
+        assert isinstance(found, str), action
+        assert found, action
     elif action.endswith(("/new", "/attach", "/detach", "/remove", "/node", "/declare")):
         assert isinstance(found, Change), f"{action}: {found}"
         after, (edit,) = desk.parts.inventory.declared(found.commit), found.edits
@@ -130,6 +132,9 @@ def test_every_form_as_it_appears(desk: Desk, vm: str, other: str) -> None:
         if not action.startswith("/do/"):
             named = {"name": form.values["name"] or "web7"} if action == "/new" else {}
             check_defaults(desk, action, form.values | named)
+    # Only a manager with several clusters links to this one.
+    assert "shows no other cluster" in desk.client.post("/moves", data={"vm": vm}).text
+    found += [("/moves", Form())]
     routes: list[Any] = [route for router in pages.routers for route in router.routes]
     missed = [
         route.path
