@@ -102,7 +102,7 @@ def check_defaults(desk: Desk, action: str, values: dict[str, str]) -> None:
         or ("/items/" in action and not action.endswith(("/new", "/detach")))
     ):
         assert found == "", action
-    elif action == "/vmware":  # It says what is missing.
+    elif action.startswith("/vmware"):  # It says what is missing.
         assert isinstance(found, str), action
         assert found, action
     elif action.endswith(("/new", "/attach", "/detach", "/remove", "/node", "/declare")):
