@@ -12,7 +12,16 @@ from __future__ import annotations
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
-VERSIONS = {"backup": 1, "snapshot": 1, "mirror": 1, "mirrored_volume": 1, "recovery": 1, "relocation": 1, "volume": 1}
+VERSIONS = {
+    "backup": 1,
+    "mirror": 1,
+    "mirrored_volume": 1,
+    "record": 1,
+    "recovery": 1,
+    "relocation": 1,
+    "snapshot": 1,
+    "volume": 1,
+}
 KEY = "format"
 
 

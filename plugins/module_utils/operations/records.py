@@ -1,0 +1,60 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The record of each VM in the store: what neither its definition nor the inventory can say.
+
+Private to the collection. Programs on the nodes use it without Ansible.
+"""
+
+from __future__ import annotations
+
+import copy
+import json
+from collections.abc import Callable, Collection
+from contextlib import suppress
+from typing import TypedDict, cast
+
+from ansible_collections.cairn.hci.plugins.module_utils import formats
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Outdated, Store
+
+TABLE = "cairn.records"
+FORMAT = "record"
+
+
+class Record(TypedDict, total=False):
+    """What the store has under a VM's name."""
+
+    # Stays with the VM under any name and in any cluster. Another VM with the same name has another one.
+    identity: str
+
+    # The operation that has begun on the VM and has not ended; see work.py.
+    work: Object
+
+
+def read(store: Store, names: Collection[str] | None = None) -> dict[str, Record]:
+    """Return the records that exist among `names`; None: all."""
+    return {
+        name: cast("Record", formats.understood(FORMAT, stored, f"The record of {name}"))
+        for name, stored in store.read(TABLE, names).items()
+    }
+
+
+def change(store: Store, names: Collection[str], edit: Callable[[dict[str, Record]], None]) -> dict[str, Record]:
+    """Let `edit` change the records of `names` in place, write those that differ at once, and return them all.
+
+    A VM without a record has an empty one, and a record that is left empty is removed. If somebody else writes
+    meanwhile, `edit` is called again.
+    """
+    while True:
+        revision = store.revision(TABLE)
+        old = {name: Record() for name in names} | read(store, names)
+        new = copy.deepcopy(old)
+        edit(new)
+        differing = {name: record for name, record in new.items() if record != old[name]}
+        if not differing:
+            return new
+        texts = {name: json.dumps(formats.versioned(FORMAT, dict(one))) for name, one in differing.items() if one}
+        with suppress(Outdated):
+            store.put(TABLE, texts, differing.keys() - texts.keys(), if_revision=revision)
+            return new
