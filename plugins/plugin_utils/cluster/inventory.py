@@ -122,8 +122,8 @@ class Machine:
 
     `user` and `key_file` are those with which Ansible logs in. `given` names the variables that the inventory sets; the
     others in `vars` have their defaults. `flavoured` are those of them that a VM has from its flavour. `storage` is a
-    node's storage address if the inventory does not set one. `nics` and `disks` are those of `vm.options`, once
-    they are needed.
+    node's storage address if the inventory does not set one. `nics` and `disks` are those of `vm.options` and
+    `vm.disks`, once they are needed.
     """
 
     name: str
@@ -398,6 +398,15 @@ def known(inventory: Inventory, kind: str) -> Object:
     found: Object = {}
     for facts in answers(inventory):
         found = {**((facts | facts["ha"]).get(kind) or {}), **found}
+    return found
+
+
+def homes(inventory: Inventory) -> dict[str, dict[str, Object]]:
+    """Where each VM is defined: VM, node, domain."""
+    found: dict[str, dict[str, Object]] = {name: {} for name in inventory.vms}
+    for node in inventory.nodes.values():
+        for domain in (node.facts or {}).get("domains", []):
+            found.setdefault(domain["name"], {})[node.name] = domain
     return found
 
 

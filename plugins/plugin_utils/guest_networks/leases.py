@@ -22,6 +22,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
     answers,
     cluster_exists,
     first_pool,
+    homes,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import LeasePlan
@@ -30,7 +31,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common.notations import 
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.pools import read_pools
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import macs
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import homes, known_images, nic_names
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import known_images
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import nic_names
 
 # The address of each interface, by VM.
 Records: TypeAlias = dict[str, dict[str, str]]

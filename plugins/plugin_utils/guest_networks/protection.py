@@ -15,13 +15,14 @@ from collections.abc import Iterable, Iterator
 
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.addresses import same_host
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, answers
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, answers, homes
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import ProtectionPlan
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import bgp
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import parse_groups
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import known_images
 
 FAMILIES = {4: "ip", 6: "ip6"}
 KEPT = ("vm", "mac", "tap", "network", "groups", "isolated", "floating")
@@ -49,8 +50,8 @@ def undeclared_interfaces(inventory: Inventory, networks: VmNetworks) -> Iterato
         return
     taken = {nic["mac"] for vm in inventory.present() for nic in vm_options.vm_nics(vm, networks)}
     unknown = all(facts.get("images") is None for facts in seen)
-    there = {image.partition("/")[2].rpartition(".")[0] for image in vm_options.known_images(inventory)}
-    there.update(vm_options.homes(inventory))
+    there = {image.partition("/")[2].rpartition(".")[0] for image in known_images(inventory)}
+    there.update(homes(inventory))
     for nic in nics:
         if (unknown or nic["vm"] in there) and nic["mac"] not in taken:
             yield nic | {"addresses": [ip.parse(one, nic["vm"]) for one in nic["addresses"]]}

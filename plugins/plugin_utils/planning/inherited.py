@@ -19,7 +19,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.nodes import check_clocks
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import known_images
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import known_images
 
 # Every release but 0.1 writes this file before it sets up Ceph.
 MARK = "/etc/apt/apt.conf.d/60cairn"

@@ -61,6 +61,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.storage.osds import plan
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.pairs import Pairs
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup, hardware, mirror, relocation, storage_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import known_images, needed_images, wanted_images
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import Holders
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import base_name, base_versions
 
@@ -151,9 +152,9 @@ def read(inventory: Inventory, answers: Answers, options: Options, problems: Pro
     members.complete_nodes(inventory)
     relocation.complete(inventory, options.receiving, problems)
     hosts = [*inventory.vms.values(), *inventory.nodes.values()]
-    there = vm_options.known_images(inventory) if inventory.answered() else None
+    there = known_images(inventory) if inventory.answered() else None
     # After a fire, all disks come from backups. The inventory does, too, without its images.
-    needed = {name for vm in inventory.present() for name in vm_options.needed_images(vm, inventory)}
+    needed = {name for vm in inventory.present() for name in needed_images(vm, inventory)}
     inventory.images = controller.images(hosts, there, problems, needed=needed if inventory.vms else None)
     return inventory
 
@@ -235,10 +236,10 @@ def plan(inventory: Inventory, among: dict[str, frozenset[str]], options: Option
 
 def _examine(inventory: Inventory, options: Options, problems: Problems, fetch: Fetch | None) -> None:
     """Check the images that are still to be imported: files on the controller, URLs from a node."""
-    there = vm_options.known_images(inventory)
+    there = known_images(inventory)
     pool, local = first_pool(inventory), storage_vms.wanted_local_images(inventory)
     urls = {}
-    for name in dict.fromkeys([*local, *vm_options.wanted_images(inventory)]):
+    for name in dict.fromkeys([*local, *wanted_images(inventory)]):
         image = inventory.images[name]
         imported = name not in local and image["sha256"] and f"{pool}/{base_name(name, image)}" in there
         if imported or problems.mentions(f"vm_images.{name}"):

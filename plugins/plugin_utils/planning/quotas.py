@@ -25,7 +25,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning.footprint import QUOTAS
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import is_copied, out_of_reach, vm_disks
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import origin
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import SEED
 
@@ -87,8 +87,8 @@ def _wanted(vm: Machine, inventory: Inventory) -> Use:
     if vm.get("vm_state") != "present":
         return Use()
     use = Use.of_vm(vm.get("vm_vcpus"), size_or_zero(vm.get("vm_memory")))
-    source = or_none(origin, vm) if vm_options.is_copied(vm, inventory) else None
-    for disk in vm_options.vm_disks(vm, inventory):
+    source = or_none(origin, vm) if is_copied(vm, inventory) else None
+    for disk in vm_disks(vm, inventory):
         there = _volume(inventory, source.vm if source else vm.name, disk["name"])[1]
         use.add_disk(disk["name"], disk["pool"], max(size_or_zero(disk.get("size")), there))
     return use
@@ -96,10 +96,10 @@ def _wanted(vm: Machine, inventory: Inventory) -> Use:
 
 def _existing(vm: Machine, wanted: Use, inventory: Inventory) -> Use:
     """What a VM takes now. Where the nodes can't tell, that is what it should take."""
-    if vm.name in inventory.away or vm.name in inventory.once(vm_options.out_of_reach):
+    if vm.name in inventory.away or vm.name in inventory.once(out_of_reach):
         return wanted
     defined, disks = inventory.once(_defined), Use()
-    for disk in vm_options.vm_disks(vm, inventory):
+    for disk in vm_disks(vm, inventory):
         pool, size = _volume(inventory, vm.name, disk["name"])
         if pool:  # While it moves, it is in two.
             moved = f"{disk['pool']}/{vm.name}.{disk['name']}" in inventory.volumes

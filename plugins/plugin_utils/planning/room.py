@@ -35,6 +35,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
     Machine,
     attempt,
     cluster_exists,
+    homes,
     monitors,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
@@ -44,6 +45,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.services.plan import ser
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import storage_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.backup import restic_memory
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import settled_pairs, written_disks
 
 # Nodes with no more memory are for trying things out.
 SMALL_NODE = 32 * GIB
@@ -127,21 +129,21 @@ class Room:
 
     def needs_of_all(self, tied: Collection[str]) -> list[VmNeeds]:
         """What each VM needs, and where it can run."""
-        vms, homes = self.inventory.vms, vm_options.homes(self.inventory)
+        vms, places = self.inventory.vms, homes(self.inventory)
         # A VM that can't move would keep its node from sleeping.
         sleepers = {name for name, node in self.inventory.nodes.items() if node.get("ha_sleep")}
         awake = {nodes: nodes - sleepers for nodes in set(self.among.values())}
         needs = (
-            vm_options.needs_of(vms[name], homes[name], nodes, False)
+            vm_options.needs_of(vms[name], places[name], nodes, False)
             if name in self.free
-            else vm_options.needs_of(vms[name], homes[name], awake[nodes])
+            else vm_options.needs_of(vms[name], places[name], awake[nodes])
             for name, nodes in self.among.items()
         )
         return [replace(vm, tied=True) if vm.name in tied else vm for vm in needs]
 
     def with_pair(self, vm: VmNeeds, pair: list[str]) -> VmNeeds:
         """The needs of a VM with a pair."""
-        return replace(vm, pair=tuple(pair), new_pair=vm.name not in self.inventory.once(vm_options.settled_pairs))
+        return replace(vm, pair=tuple(pair), new_pair=vm.name not in self.inventory.once(settled_pairs))
 
     def warn_of_pairs(self, found: Placement, problems: Problems) -> None:
         """Say which failovers lack room until VMs migrate within their pairs. That is usual after a failure."""
@@ -271,7 +273,7 @@ class Room:
     def overfull(self, found: Placement) -> Iterator[str]:
         """The nodes that have less room than their VMs take now. Pacemaker would move or stop some of them."""
         taken = dict.fromkeys(self.nodes, 0)
-        disks = {vm.name: len(vm_options.written_disks(self.inventory.vms[vm.name])) for vm in found.free}
+        disks = {vm.name: len(written_disks(self.inventory.vms[vm.name])) for vm in found.free}
         for name, node in self.nodes.items():
             for domain in (node.facts or {})["domains"]:
                 if domain["active"] and domain["name"] in disks:

@@ -24,7 +24,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
     or_none,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.pools import PoolPlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import is_copied, known_images, vm_disks
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import is_copied, known_images, vm_disks
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import origin
 
 PAGE = "docs/handbook/recovery/full.md"

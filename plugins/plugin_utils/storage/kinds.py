@@ -34,7 +34,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.ha.checks import affinit
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import STORAGE, levels, protected
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.growth import growth
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import disk_pools, out_of_reach, vm_disks
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import local_pools, paired_pools
 
 # The options that each kind needs, and those that it may have.
@@ -294,7 +294,7 @@ def _check_vm(vm: Machine, inventory: Inventory) -> Iterator[str]:
     """Refuse what the pools of a VM's disks can't do."""
     # Without Ceph, no other pool would help.
     is_mirrored = vm.get("vm_mirror") and inventory.has_ceph
-    for number, disk in enumerate(vm_options.vm_disks(vm, inventory)):
+    for number, disk in enumerate(vm_disks(vm, inventory)):
         if disk["pool"] not in inventory.storage_pools:
             continue
         can, where = inventory.can(disk["pool"]), f"vm_disks[{number}]"
@@ -366,10 +366,8 @@ def check_vms(inventory: Inventory, problems: Problems) -> None:
             problems.add(
                 vm.name, mistake("vm_together", f"{text} migrates alone; remove vm_affinity_strict, or the label.")
             )
-        now = {
-            pool for disk in vm_options.vm_disks(vm, inventory) for pool in vm_options.disk_pools(vm, disk, inventory)
-        }
-        if reason := inventory.once(vm_options.out_of_reach).get(vm.name):
+        now = {pool for disk in vm_disks(vm, inventory) for pool in disk_pools(vm, disk, inventory)}
+        if reason := inventory.once(out_of_reach).get(vm.name):
             problems.warn(vm.name, f"left alone, because {reason}.")
         elif tying and not tying & now and protected(vm, inventory) and inventory.answered():
             problems.warn(
@@ -381,7 +379,7 @@ def check_room(
     inventory: Inventory, holders: dict[str, str], pairs: dict[str, list[str]], report: Callable[[str, str], None]
 ) -> None:
     """Report new and larger disks that a pool can't take. The others have the nodes with the disks of each VM."""
-    waiting = inventory.once(vm_options.out_of_reach)
+    waiting = inventory.once(out_of_reach)
     # The disks of VMs outside an excerpt may not have been made yet, either.
     for pool, added in growth(inventory.with_others()).items() if inventory.storage_pools else ():
         can = inventory.can(pool)

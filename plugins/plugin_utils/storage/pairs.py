@@ -22,8 +22,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.growth import growth
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import settled_pairs, written_disks
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import Holders, paired_pools
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import settled_pairs, written_disks
 
 CHANGE = "playbooks/vm/pair.yml"
 

@@ -18,7 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HARDW
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, cluster_exists
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import disk_exists, vm_disks
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import origin
 
 DESKTOP_SOCKETS = 2
@@ -57,8 +57,8 @@ class Hardware:
         with suppress(ResourceError):
             if source := origin(vm):
                 return self.known(source.vm) or PLAIN
-        disks = vm_options.vm_disks(vm, self.inventory)
-        old = vm.name in self.inventory.away or any(vm_options.disk_exists(vm, one, self.inventory) for one in disks)
+        disks = vm_disks(vm, self.inventory)
+        old = vm.name in self.inventory.away or any(disk_exists(vm, one, self.inventory) for one in disks)
         return PLAIN if old else self.newest
 
     def note(self, vm: Machine) -> Object:

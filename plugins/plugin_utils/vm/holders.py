@@ -17,9 +17,9 @@ from collections.abc import Iterable, Iterator
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, or_none
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, homes, or_none
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import is_copied, settled_pairs, vm_disks
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import VM, origin
 
 LABELS = ("vm_together", "vm_apart")
@@ -27,13 +27,13 @@ LABELS = ("vm_together", "vm_apart")
 
 def local_pools(vm: Machine, inventory: Inventory) -> set[str]:
     """The pools that will tie a VM to a node."""
-    disks = vm_options.vm_disks(vm, inventory) if inventory.storage_pools else ()
+    disks = vm_disks(vm, inventory) if inventory.storage_pools else ()
     return {disk["pool"] for disk in disks if inventory.can(disk["pool"]).local}
 
 
 def paired_pools(vm: Machine, inventory: Inventory) -> set[str]:
     """The pools that will tie a VM to two nodes; see storage/pairs.py."""
-    disks = vm_options.vm_disks(vm, inventory) if inventory.storage_pools else ()
+    disks = vm_disks(vm, inventory) if inventory.storage_pools else ()
     return {disk["pool"] for disk in disks if inventory.can(disk["pool"]).paired}
 
 
@@ -52,9 +52,9 @@ def _with_volumes(inventory: Inventory) -> dict[str, list[str]]:
         pool, _slash, name = path.partition("/")
         if inventory.can(pool).local:
             found.setdefault(name.rpartition(".")[0], {}).update(dict.fromkeys(nodes))
-    homes = vm_options.homes(inventory)
-    for vm, copies in inventory.once(vm_options.settled_pairs).items():
-        running = [node for node, one in homes.get(vm, {}).items() if one["active"] and not one.get("paused")]
+    places = homes(inventory)
+    for vm, copies in inventory.once(settled_pairs).items():
+        running = [node for node, one in places.get(vm, {}).items() if one["active"] and not one.get("paused")]
         order = [*running, *sorted(copies.current, key=lambda node: node != copies.owner), *copies.pair]
         if node := next((node for node in order if node in copies.pair and node in inventory.nodes), None):
             found.setdefault(vm, {node: None})
@@ -74,7 +74,7 @@ class Holders:
         self.tied: dict[str, frozenset[str]] = {}
         if not inventory.storage_pools:
             return
-        self.homes, self.copies = vm_options.homes(inventory), _with_volumes(inventory)
+        self.homes, self.copies = homes(inventory), _with_volumes(inventory)
         paths = (path.partition("/") for path in inventory.volume_nodes)
         self.on_blocks = {
             name.rpartition(".")[0] for pool, _slash, name in paths if inventory.can(pool).disk_type == "block"
@@ -103,13 +103,13 @@ class Holders:
             return [node for node in home if node in copies] or copies, "its local disks are"
         if vm.name not in self.among:
             return None
-        source = or_none(origin, vm) if vm_options.is_copied(vm, self.inventory) else None
+        source = or_none(origin, vm) if is_copied(vm, self.inventory) else None
         if source and source.kind == VM and (copies := self.copies.get(source.vm)):
             running = [node for node in copies if node in self.homes.get(source.vm, ())]
             return running[:1] or copies, f"the local disks of {source.vm} are"
         if source and source.kind == VM and (user := self.user(source.vm)):
             return [user], f"its origin {source.vm} runs"
-        if user := self.user(vm.name, {disk["pool"] for disk in vm_options.vm_disks(vm, self.inventory)}):
+        if user := self.user(vm.name, {disk["pool"] for disk in vm_disks(vm, self.inventory)}):
             return [user], "it is"
         # Its disks move into a local pool. If it is off, vm_node can still send it elsewhere.
         stays = home and (there[home[0]]["active"] or not vm.get("vm_node"))

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The VMs of the inventory: their interfaces and disks, and the errors in them. Pure.
+"""The VMs of the inventory: their interfaces and addresses, and the errors in them. Pure.
 
 Private to the collection.
 """
@@ -13,10 +13,9 @@ from collections.abc import Iterable, Iterator
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import FOLLOWS_HOST
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac, overhead, own_tap
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Copies
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, natural, parse_size
+from ansible_collections.cairn.hci.plugins.module_utils.units import natural, parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import VmNeeds
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import (
     cluster_interface,
@@ -28,9 +27,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
     Machine,
     attempt,
     check_once,
-    default_pool,
+    homes,
     or_none,
-    pools,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetwork, VmNetworks, listed
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
@@ -38,6 +36,14 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common.notations import 
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import cloud_init, guest, macs, trunks
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import (
+    check_disks,
+    check_pools,
+    disk_pools,
+    is_copied,
+    known_images,
+    written_disks,
+)
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import BACKUP, origin
 
 LOGIN = ("ansible_host", "ansible_user")
@@ -253,240 +259,6 @@ def _aware(node: Machine, network: str) -> bool:
     if network in node.get("network_bridges"):
         return bool(node.get("network_bridges")[network].get("vlan_aware"))
     return any(link["name"] == network and link["vlan_aware"] for link in node.interfaces)
-
-
-def written_disks(vm: Machine) -> list[Object]:
-    """The disks of a VM as the inventory describes them; vm_image alone is one, too."""
-    found: list[Object] = vm.get("vm_disks") or ([{}] if vm.get("vm_image") else [])
-    return found
-
-
-def vm_disks(vm: Machine, inventory: Inventory) -> list[Object]:
-    """The disks of a VM with their names, images and pools; other options are passed on unchanged."""
-    if vm.disks is None:
-        vm.disks = [
-            disk
-            | {
-                "name": disk.get("name") or f"disk{number}",
-                "image": disk.get("image") or (vm.get("vm_image") if number == 0 else None),
-                "pool": disk.get("pool") or default_pool(inventory),
-            }
-            for number, disk in enumerate(written_disks(vm))
-        ]
-    return vm.disks
-
-
-def known_images(inventory: Inventory) -> dict[str, int]:
-    """The sizes of the existing volumes, without those of pools that no node could list."""
-    return inventory.volumes
-
-
-def disk_exists(vm: Machine, disk: Object, inventory: Inventory) -> bool:
-    """Whether a disk is known to exist, in its pool or in another one, from which it will be moved.
-
-    If that can't be known, nothing may be made in its place.
-    """
-    return bool(disk_pools(vm, disk, inventory)) or vm.name in inventory.once(out_of_reach)
-
-
-def silent_pools(inventory: Inventory) -> dict[str, list[str]]:
-    """The declared pools outside Ceph that may have volumes of which no node tells, with the nodes that have tried."""
-    found = {}
-    for pool, can in inventory.storage_pools.items():
-        reports = {name: node.pool_reports[pool] for name, node in inventory.nodes.items() if pool in node.pool_reports}
-        silent = [name for name, report in reports.items() if report["volumes"] is None]
-        if silent and (can.local or len(silent) == len(reports)):
-            found[pool] = silent
-    return found
-
-
-def _unready(inventory: Inventory, pool: str) -> list[str]:
-    """The nodes that have yet to set up a pool which others have. A reinstalled one may still have its volumes."""
-    nodes = [node for node in inventory.nodes.values() if pool in node.pools]
-    unready = [node.name for node in nodes if pool not in node.pool_reports]
-    return unready if len(unready) < len(nodes) else []
-
-
-def _unheard(inventory: Inventory, pool: str, nodes: Iterable[str]) -> list[str]:
-    """Those of these nodes that don't tell their volumes in a pool."""
-    reports = {name: inventory.nodes[name].pool_reports if name in inventory.nodes else {} for name in nodes}
-    return [name for name, own in reports.items() if own.get(pool, {}).get("volumes") is None]
-
-
-def _paired(inventory: Inventory) -> dict[str, tuple[str, Copies]]:
-    """The pool and the pair of each VM that has volumes there, or may have. Another one can still get any pair."""
-    having = {path.rpartition(".")[0] for path in inventory.volume_nodes}
-    found = {}
-    for pool in (pool for pool, can in inventory.storage_pools.items() if can.paired):
-        told = (node.pool_reports.get(pool, {}).get("pairs") for node in inventory.nodes.values())
-        for vm, one in next(filter(None, told), {}).items():
-            copies = Copies(tuple(one["pair"]), one["owner"], tuple(one["current"]))
-            if f"{pool}/{vm}" in having or len(_unheard(inventory, pool, copies.current)) == len(copies.current):
-                found[vm] = (pool, copies)
-    return found
-
-
-def settled_pairs(inventory: Inventory) -> dict[str, Copies]:
-    """The pair of each VM that has volumes in a mirrored pool."""
-    return {vm: copies for vm, (_pool, copies) in inventory.once(_paired).items()}
-
-
-def _unheard_pair(inventory: Inventory, vm: str) -> str:
-    """Why the disks of a VM with a pair are not all known; empty if they are."""
-    if vm not in (paired := inventory.once(_paired)):
-        return ""
-    pool, copies = paired[vm]
-    away = _unheard(inventory, pool, copies.pair)
-    return f"the pool {pool} doesn't answer on {some(away)}, where it has a copy" if away else ""
-
-
-def out_of_reach(inventory: Inventory) -> dict[str, str]:
-    """The VMs that a run must leave alone, each with the reason."""
-    return _with_unseen_disks(inventory) | inventory.arriving
-
-
-def _with_unseen_disks(inventory: Inventory) -> dict[str, str]:
-    """The VMs with a disk that looks new, but may be in a silent pool or on another node, each with that reason."""
-    silent = {
-        pool: f"the pool {pool} doesn't answer on {some(nodes)}" for pool, nodes in silent_pools(inventory).items()
-    }
-    own = {pool for pool, can in inventory.storage_pools.items() if not can.shared}
-    local = {pool for pool in own if inventory.can(pool).local}
-    if not (silent or own) or not inventory.answered():
-        return {}
-    missing = sorted({*inventory.absent, *inventory.leaving})
-    doubts = dict.fromkeys(sorted(local) if missing else (), f"its disks may be on {some(missing)}") | silent
-    domains = homes(inventory)
-    defined = {name for node in inventory.nodes.values() for name in (node.facts or {}).get("vm_macs") or ()}
-    unready, found = {pool: nodes for pool in local if (nodes := _unready(inventory, pool))}, {}
-    for vm in inventory.ordinary_vms():
-        disks = vm_disks(vm, inventory)
-        lacking = [disk["pool"] for disk in disks if not disk_pools(vm, disk, inventory)]
-        # A new VM can name its node. The disk of an existing one may be on its way from any pool.
-        named = [pool for pool in lacking if pool in (silent if vm.get("vm_node") else doubts)]
-        if named or (doubts and lacking and (vm.name in defined or domains[vm.name])):
-            found[vm.name] = doubts[named[0] if named else min(doubts)]
-        elif lacking and (reason := _unheard_pair(inventory, vm.name)):
-            found[vm.name] = reason
-        elif vm.name in defined and (pool := next(filter(unready.get, lacking), None)):
-            found[vm.name] = (
-                f"its disks may be on {some(unready[pool])}, where {pool} is not set up yet; run this again"
-            )
-        elif vm.name in defined and len(lacking) == len(disks) and own.intersection(lacking) and not _from_backup(vm):
-            found[vm.name] = "no node has its local disks; restore it with vm_from: backup, or remove it"
-    return found
-
-
-def _from_backup(vm: Machine) -> bool:
-    """Whether disks that don't exist come from a backup."""
-    source = or_none(origin, vm)
-    return source is not None and source.kind == BACKUP
-
-
-def disk_pools(vm: Machine, disk: Object, inventory: Inventory) -> set[str]:
-    """The pools that have an image of a disk. There are two while it is moved."""
-    there = known_images(inventory)
-    return {pool for pool in inventory.image_pools if f"{pool}/{vm.name}.{disk['name']}" in there}
-
-
-def is_copied(vm: Machine, inventory: Inventory) -> bool:
-    """Whether the disks of a VM will come from another VM or a backup: its first disk, made last, isn't there."""
-    disks = vm_disks(vm, inventory)
-    return bool(vm.get("vm_from") and disks) and not disk_exists(vm, disks[0], inventory)
-
-
-def needed_images(vm: Machine, inventory: Inventory) -> list[str]:
-    """The images of vm_images that a VM may still need: for a CD drive, or a disk that doesn't exist yet."""
-    lacking = [disk for disk in vm_disks(vm, inventory) if disk["image"] and not disk_exists(vm, disk, inventory)]
-    return [*(vm.get("vm_cdroms") or []), *(disk["image"] for disk in lacking if not is_copied(vm, inventory))]
-
-
-def wanted_images(inventory: Inventory) -> list[str]:
-    """The images in vm_images from which disks still have to be created, those in CD drives, and those to preload."""
-    names = [
-        disk["image"]
-        for vm in inventory.ordinary_vms()
-        if not is_copied(vm, inventory)
-        for disk in vm_disks(vm, inventory)
-        if disk["image"] in inventory.images and not disk_exists(vm, disk, inventory) and vm.name not in inventory.away
-    ]
-    names += [name for vm in inventory.ordinary_vms() for name in vm.get("vm_cdroms") if name in inventory.images]
-    names += [name for name, image in inventory.images.items() if image.get("preload")]
-    return list(dict.fromkeys(names))
-
-
-def check_disks(vm: Machine, inventory: Inventory) -> Iterator[str]:
-    """Check a VM's disks against the images and the existing disks."""
-    there = known_images(inventory)
-    for number, disk in enumerate(vm_disks(vm, inventory)):
-        where = f"vm_disks[{number}]" if vm.get("vm_disks") else "vm_image"
-        size = parse_size(disk["size"]) if disk.get("size") else None
-        now = there.get(f"{disk['pool']}/{vm.name}.{disk['name']}")
-        if size is not None and now is not None and size < now:
-            yield mistake(
-                where,
-                f"{where}.size: the disk has {format_size(now)} and can't be shrunk to {disk['size']} without losing "
-                f"data; set at least {format_size(now)}.",
-            )
-        image = inventory.images.get(disk["image"]) if disk["image"] else None
-        if is_copied(vm, inventory):
-            continue
-        if disk["image"] and image is None and now is None and inventory.answered():
-            remedy = nearest(disk["image"], inventory.images, "add it.")
-            what = "vm_image" if disk["image"] == vm.get("vm_image") else f"{where}.image"
-            yield mistake(what, f"{what}: {disk['image']} is not in vm_images; {remedy}")
-        least = (image or {}).get("size")
-        if size is not None and least and now is None and size < least:
-            yield mistake(
-                where,
-                f"{where}.size: {disk['size']} is smaller than the image {disk['image']} ({format_size(least)}); set "
-                f"at least {format_size(least)}.",
-            )
-
-
-def dropped_pools(inventory: Inventory) -> list[str]:
-    """The pools that VMs need although the inventory lacks them. Guests only have access to declared ones."""
-    declared = {*(inventory.cluster("ceph_pools") or {}), *pools(inventory)}
-    declared.update(image.partition("/")[0] for image in inventory.volume_nodes)  # storage/kinds.py checks those.
-    images, vms = [image.split("/", 1) for image in known_images(inventory)], homes(inventory)
-    # Other pools may have copies that somebody has made by hand.
-    safe = {name for pool, name in images if pool in declared}
-    needed = {pool for pool, name in images if name.rpartition(".")[0] in vms and name not in safe}
-    needed |= inventory.image_pools & {node.ha.get("pool") for node in inventory.nodes.values()}
-    return sorted((inventory.image_pools if inventory.cluster("ceph_external") else needed) - declared)
-
-
-def check_pools(inventory: Inventory, problems: Problems) -> None:
-    """Check that no pool with images is removed, and that VMs have a pool for their disks."""
-    for name in dropped_pools(inventory) if inventory.has_ceph else ():
-        problems.add(
-            "", mistake("ceph_pools", f"ceph_pools: {name} still has images; list it until they are moved or removed.")
-        )
-    for name, pool in (inventory.cluster("ceph_pools") or {}).items():
-        held = [image.partition("/")[2] for image in known_images(inventory) if image.startswith(f"{name}/")]
-        if pool.get("state") == "absent" and held and not pool.get("force"):
-            problems.add(
-                "",
-                mistake(
-                    "ceph_pools",
-                    f"ceph_pools.{name}: the pool is not empty ({some(sorted(held))}); remove its images first, or set "
-                    "force: true to destroy them.",
-                ),
-            )
-    homeless = inventory.has_ceph and not pools(inventory)
-    if homeless and any(vm_disks(vm, inventory) for vm in inventory.ordinary_vms()) and not problems:
-        problems.add(
-            "", mistake("ceph_pools", "ceph_pools has no pool for the disks of VMs; add one, such as vms: {}.")
-        )
-
-
-def homes(inventory: Inventory) -> dict[str, dict[str, Object]]:
-    """Where each VM is defined: VM, node, domain."""
-    found: dict[str, dict[str, Object]] = {name: {} for name in inventory.vms}
-    for node in inventory.nodes.values():
-        for domain in (node.facts or {}).get("domains", []):
-            found.setdefault(domain["name"], {})[node.name] = domain
-    return found
 
 
 def check_home(vm: Machine, there: dict[str, Object]) -> Iterator[str]:

@@ -15,7 +15,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import BRIDGE, 
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import IMAGE_FILES, path_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, given
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, first_pool
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, first_pool, homes
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import (
     ProtectedParts,
@@ -32,6 +32,15 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm import (
     storage_vms,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import (
+    disk_exists,
+    disk_pools,
+    is_copied,
+    known_images,
+    out_of_reach,
+    vm_disks,
+    wanted_images,
+)
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.hardware import Hardware
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import local_pools, paired_pools
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import BACKUP, origin
@@ -99,9 +108,9 @@ class VmPlan:
         self.among = among
         self.in_order = {nodes: sorted(nodes) for nodes in set(among.values())}
         self.networks = VmNetworks(inventory)
-        self.homes = vm_options.homes(inventory)
+        self.homes = homes(inventory)
         self.pool = first_pool(inventory)
-        self.existing = vm_options.known_images(inventory)
+        self.existing = known_images(inventory)
         self.hardware = Hardware(inventory)
 
     def parts(self) -> VmParts:
@@ -133,7 +142,7 @@ class VmPlan:
             "holders": self.holders,
             "pairs": self.pairs,
             "new_pairs": [pair for vm in ours for pair in self.new_pairs(vm)],
-            "out_of_reach": sorted(self.inventory.once(vm_options.out_of_reach)),
+            "out_of_reach": sorted(self.inventory.once(out_of_reach)),
             "moved_away": relocation.undeclared(self.inventory),
             "storage_vms": {vm.name: self.storage_vm(vm) for vm in storage},
             "vms": {vm.name: self.summary(vm) for vm in (*storage, *present, *absent)},
@@ -145,7 +154,7 @@ class VmPlan:
 
     def used_images(self) -> dict[str, Object]:
         """The images from which disks still have to be created."""
-        return {name: self.inventory.images[name] for name in vm_options.wanted_images(self.inventory)}
+        return {name: self.inventory.images[name] for name in wanted_images(self.inventory)}
 
     def images(self) -> list[Object]:
         """The base images, each with the protected snapshot from which disks are cloned."""
@@ -191,9 +200,9 @@ class VmPlan:
 
     def disks(self, vm: Machine) -> list[Object]:
         """The RBD images of a VM's disks. An existing disk keeps its origin, even if vm_image has changed."""
-        found, copied = [], vm_options.is_copied(vm, self.inventory)
-        for disk in vm_options.vm_disks(vm, self.inventory):
-            is_made = disk["image"] and not copied and not vm_options.disk_exists(vm, disk, self.inventory)
+        found, copied = [], is_copied(vm, self.inventory)
+        for disk in vm_disks(vm, self.inventory):
+            is_made = disk["image"] and not copied and not disk_exists(vm, disk, self.inventory)
             content = self.copied_from(disk["image"]) if is_made else {}
             found.append(given(name=f"{vm.name}.{disk['name']}", pool=disk["pool"], size=disk.get("size"), **content))
         note = self.hardware.note(vm)
@@ -211,21 +220,21 @@ class VmPlan:
 
     def states(self, vm: Machine) -> list[Object]:
         """The images with the state of a VM's firmware and TPM."""
-        disks = vm_options.vm_disks(vm, self.inventory)
-        new = not any(vm_options.disk_exists(vm, disk, self.inventory) for disk in disks)
+        disks = vm_disks(vm, self.inventory)
+        new = not any(disk_exists(vm, disk, self.inventory) for disk in disks)
         return guest.state_images(vm, self.inventory, self.pool, self.existing.keys(), new)
 
     def new_pairs(self, vm: Machine) -> list[Object]:
         """The pair of a VM for each mirrored pool that has none of its disks yet."""
-        disks = vm_options.vm_disks(vm, self.inventory) if vm.name in self.pairs else ()
+        disks = vm_disks(vm, self.inventory) if vm.name in self.pairs else ()
         having = {disk["pool"] for disk in disks if f"{disk['pool']}/{vm.name}.{disk['name']}" in self.existing}
         pools = sorted(paired_pools(vm, self.inventory) - having)
         return [{"name": vm.name, "pool": pool, "nodes": self.pairs[vm.name]} for pool in pools]
 
     def moves(self, vm: Machine) -> list[Object]:
         """A VM with disks that are elsewhere: in another pool, or perhaps in files of the node that has its domain."""
-        disks = vm_options.vm_disks(vm, self.inventory)
-        places = [vm_options.disk_pools(vm, disk, self.inventory) for disk in disks]
+        disks = vm_disks(vm, self.inventory)
+        places = [disk_pools(vm, disk, self.inventory) for disk in disks]
         if not any(
             there - {disk["pool"]} or (not there and self.homes[vm.name])
             for disk, there in zip(disks, places, strict=True)
@@ -237,14 +246,14 @@ class VmPlan:
 
     def restores(self, vm: Machine) -> list[Object]:
         """The disks of a VM that have to come from a backup."""
-        source = origin(vm) if vm_options.is_copied(vm, self.inventory) else None
+        source = origin(vm) if is_copied(vm, self.inventory) else None
         if source is None or source.kind != BACKUP:
             return []
         return [given(name=vm.name, vm=source.vm, point=source.point, disks=self.new_disks(vm))]
 
     def clones(self, vm: Machine) -> list[Object]:
         """The disks of a VM that have to be cloned from another VM."""
-        source = origin(vm) if vm_options.is_copied(vm, self.inventory) else None
+        source = origin(vm) if is_copied(vm, self.inventory) else None
         if source is None or source.kind == BACKUP:
             return []
         return [given(name=vm.name, vm=source.vm, snapshot=source.point, disks=self.new_disks(vm))]
@@ -252,13 +261,12 @@ class VmPlan:
     def new_disks(self, vm: Machine) -> list[Object]:
         """The disks of a VM that has none yet."""
         return [
-            given(name=disk["name"], pool=disk["pool"], size=disk.get("size"))
-            for disk in vm_options.vm_disks(vm, self.inventory)
+            given(name=disk["name"], pool=disk["pool"], size=disk.get("size")) for disk in vm_disks(vm, self.inventory)
         ]
 
     def lost_disks(self, vm: Machine) -> list[Object]:
         """The RBD images that are moved to the trash together with their VM."""
-        images = {f"{vm.name}.{disk['name']}": disk["pool"] for disk in vm_options.vm_disks(vm, self.inventory)}
+        images = {f"{vm.name}.{disk['name']}": disk["pool"] for disk in vm_disks(vm, self.inventory)}
         # Only the node that has a local disk knows its pool.
         images = {
             name: pool
@@ -369,7 +377,7 @@ class VmPlan:
             "ha_disks": {
                 f"{vm.name}.{disk['name']}": vm.name
                 for vm in ours
-                for disk in vm_options.vm_disks(vm, self.inventory)
+                for disk in vm_disks(vm, self.inventory)
                 # After a power cut, one that the second cluster has taken over still has its old lock.
                 if disk["pool"] == self.pool and vm.name not in self.inventory.away
             },
@@ -410,7 +418,7 @@ class VmPlan:
             autostart=vm.get("vm_autostart") and vm.get("vm_power") != "stopped",
             disks=[
                 NO_LIMITS | given(**disk) | {"image": f"{vm.name}.{disk['name']}"}
-                for disk in vm_options.vm_disks(vm, self.inventory)
+                for disk in vm_disks(vm, self.inventory)
             ],
             nics=[
                 given(

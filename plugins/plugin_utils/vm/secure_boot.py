@@ -14,8 +14,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, first_pool
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import SecureBootPlan
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import guest
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import known_images
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.hardware import Hardware
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import known_images
 
 
 def plan(inventory: Inventory, hardware: Hardware, images: dict[str, Object | None]) -> SecureBootPlan | None:

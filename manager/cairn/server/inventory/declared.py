@@ -14,7 +14,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import 
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import declares_ceph
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import new_name
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import guest
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import written_disks
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import written_disks
 
 from cairn.errors import Missing
 from cairn.models import Edit, Setting

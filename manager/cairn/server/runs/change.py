@@ -14,7 +14,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types impor
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import pool_addresses
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import steps
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import known_images
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import known_images
 
 from cairn.server.inventory.outline import Excerpt
 from cairn.server.inventory.worker import Loader, with_vault
