@@ -918,8 +918,8 @@ releases:
       - network - ``nft flush ruleset`` on a node, with which Debian's ``/etc/nftables.conf``
         begins, removes the rules of security groups. ``site.yml`` and ``verify.yml``
         don't notice.
-      - vm - With KVM, new VMs cannot migrate between nodes with Debian 12 and 13, so ``upgrade.yml``
-        can stop halfway.
+      - vm - With KVM, new VMs cannot migrate between nodes with Debian 12 and 13,
+        so ``upgrade.yml`` can stop halfway.
       major_changes:
       - A live migration that fails leaves its VM running where it was, and the run
         says why. A drain, a balance or a rolling update stops there; with ``ha_drain_restarts``,
@@ -1122,3 +1122,497 @@ releases:
         name: pool_address
         namespace: null
     release_date: '2027-01-04'
+  1.2.0:
+    changes:
+      breaking_changes:
+      - domain - A disk in a volume group whose name begins with ``cairn-``, and doesn't
+        end in ``-vg``, is taken for a volume of a pool. Rename such a group before
+        the upgrade.
+      - preflight - A VM can't have the address of a BMC, or any address of a node.
+        A new VM gets that of the nodes' name server only if its interface lists it
+        in ``dns``; for an existing VM, that is a warning.
+      - preflight - A comment that an INI file makes part of a value is refused; move
+        it to a line of its own. So is a name for the user of a new VM that ``useradd``
+        would refuse.
+      bugfixes:
+      - A failed or interrupted migration no longer cancels the migrations or the
+        drain of somebody else.
+      - A migration no longer makes all remote nodes read the whole CIB, which slowed
+        it down and could make a drain give up.
+      - A node is not rebooted if a VM was started there after its drain, and a drain
+        no longer shuts down a new VM that can't leave.
+      - A rollback, restart, rename or restore no longer starts a VM that somebody
+        has switched off meanwhile.
+      - A run that finds the cluster locked by the manager no longer advises ``cluster_lock=false``.
+      - A snapshot during a migration no longer pauses the VM until the copy ends,
+        and can no longer resume the copy, which let the VM run twice.
+      - A snapshot of several disks is taken again if its VM was shut down meanwhile,
+        because the disks could be of different moments.
+      - A snapshot that was interrupted no longer ends a later pause of its VM.
+      - AWX lists ``site.yml`` again, so ``awx.yml`` can create its template, the
+        schedule, the workflow and the teams.
+      - After the reboot of a remote node, ``reboot.yml`` and the rolling playbooks
+        no longer wait in vain for Pacemaker to connect to it.
+      - On Debian 13, balancing and putting nodes to sleep failed in a tight cluster
+        with "crm_simulate does not report where VMs would run".
+      - On a busy node, a module or job could abort in librbd when it closed an image
+        that it had just opened.
+      - The health errors about old keys that a Ceph with the fix for CVE-2025-30156
+        reports (``AUTH_INSECURE_*``) no longer stop playbooks halfway.
+      - The install command, alerts and some links in the console named a repository
+        that doesn't exist. Alerts and the console now link to the manager's own handbook,
+        and the login leads on to the section.
+      - '``awx.yml`` updates AWX''s project first. AWX refused the templates of playbooks
+        that were newer than its last update.'
+      - '``rolling_update.yml`` refuses to change Ceph''s major release, before it
+        changes the first node. ``upgrade.yml`` refuses a source that would install
+        another Ceph than Debian''s.'
+      - adopt.yml - A device class that Ceph would not detect becomes ``ceph_osd_class``,
+        also ``ssd`` and ``hdd``. Links of Open vSwitch, InfiniBand and other kinds
+        are named, and used for Ceph's networks.
+      - adopt.yml - The proposed inventory names each option of Ceph that also applies
+        to new disks, OSDs and pools, and the modules that the managers stop loading.
+        The nodes get Ceph's defaults for ``rbd_default_features`` and ``rbd_blocklist_on_break_lock``.
+        If you have adopted a cluster with other values, set the defaults in the section
+        ``client`` of ``ceph_local_config``.
+      - backup - The failure of one VM no longer ends the scheduled snapshots, or
+        the tests of backups, of the others.
+      - backup, ha - A change of summer time no longer doubles or skips a backup,
+        a scheduled snapshot, or the hours of ``ha_sleep`` and ``ha_balance``.
+      - base - ``site.yml`` applies its sysctl settings again if the kernel has other
+        values.
+      - bootstrap.yml - A network card below a macvlan or VXLAN no longer counts as
+        unused.
+      - bootstrap.yml, adopt.yml - An NVMe disk is named by the link with the number
+        of its namespace, because the other link moves between namespaces.
+      - ceph - When a silent node had returned, the monitors could elect again and
+        again for 15 s.
+      - ha - A VM with a disk that lacks the feature ``exclusive-lock`` could not
+        start.
+      - ha - A guest that goes to sleep is woken. It counted as healthy, and a stop
+        cut its power.
+      - ha - A run waits for a start that is still under way on a slow node, and no
+        longer reports that no node can take the VM.
+      - ha - After the monitors had been slow, the next failover could take half a
+        minute.
+      - ha - If the source of a migration was lost just after the switch, the guest's
+        next pause restarted it.
+      - ha - On a kernel that doesn't show a watchdog's timeout in sysfs, the second
+        run no longer takes the watchdog out of the fencing.
+      - ha - The guard loads its rules at once when a firewall removes them, not only
+        when the monitors' timeout is over. The guard and the lookout remove a saved
+        copy of their rules that a firewall brings back.
+      - ha - The room of a node in Pacemaker no longer changes when its kernel counts
+        a few MiB of memory more or less, as after a reboot.
+      - libvirt - With KVM, AppArmor kept a running VM from getting its first virtio
+        interface.
+      - manager - "Add a disk" no longer reuses a detached disk with its data, and
+        only offers pools that can have disks.
+      - manager - A VM's page shows no schedule of backups without a repository, and
+        says only once that the VM is gone.
+      - manager - A change is checked again against the inventory that it is committed
+        to. Two changes that were each valid could give two VMs one address, or take
+        more room than there was.
+      - manager - A misspelt VM starts no run, and the refusal suggests the right
+        name.
+      - manager - A node that reboots leaves no traceback in the journal.
+      - manager - A prediction is no longer listed as done.
+      - manager - A refused screen, console or shell no longer leaves a traceback
+        in the journal.
+      - manager - A removal is no longer lost if the manager is killed right after
+        its commit.
+      - manager - A tenant can remove a VM, also with its disks, and can apply again
+        or revert a removal or a new VM whose run has failed.
+      - manager - After Ctrl-C, ``cairn`` says that the task goes on, and how to cancel
+        it.
+      - manager - After a start, the time of the front page grew with the number of
+        nodes times the number of VMs.
+      - manager - LDAP groups with ``memberUid`` count for names with capitals.
+      - manager - Other people's changes and runs no longer push a tenant's own out
+        of the history.
+      - manager - Predictions and results no longer show the effects of other changes
+        as their own, and describe a new image in plain words.
+      - manager - Reverting a removal brings the VM's disks, UEFI variables and TPM
+        back from the trash. It gave the VM empty disks without a warning; now you
+        have to ask for those.
+      - manager - The form for a new VM suggests no disk that is larger than the free
+        space of its pool.
+      - manager - The revert of a push takes back all of it, or is refused. It could
+        shrink to the settings of single hosts.
+      - manager - The waiting work of a user of the directory or the OpenID provider
+        was refused after their logout.
+      - manager - ``cairn runs cancel`` exits with 0 when it has cancelled a run.
+      - manager - ``cairn`` no longer folds an ID over two lines, nor any row when
+        its output goes to a pipe or file.
+      - migration - Another target for a VM that is being copied no longer cancels
+        both migrations.
+      - mirror - A VM that started during a long round of copies was copied as if
+        it were off, and one that migrated ended the round.
+      - mirror - After a disk was added, a VM could not be taken over until that disk
+        had arrived. A disk that arrived after a takeover stopped the VM.
+      - mirror - While the second cluster was away, the loss of one node could keep
+        mirrored VMs from failing over.
+      - monitoring - A bridge without ports no longer raises ``LinkDown``. A cable
+        that is pulled raises it for the card, and not again for its bridge and VLANs.
+      - monitoring - A disk counts as failing if ``smartctl`` marks an attribute other
+        than a temperature as ``FAILING_NOW``.
+      - monitoring - An unreadable certificate or an odd character in a disk's model
+        no longer ends a node's other metrics.
+      - monitoring - Errors that a SATA or SAS disk could not correct are counted.
+        After the upgrade, ``DiskErrors`` fires for a day for each disk that already
+        has some.
+      - monitoring - The alerts and a node's page read a disk in the same way, by
+        the names that ``smartctl`` gives its attributes. ``DiskWornOut`` also fires
+        for SATA SSDs whose standard indicator is missing or stands still, and no
+        longer for those whose indicator is always 255.
+      - monitoring - The label ``device`` names the member of a RAID controller, such
+        as ``bus/0 megaraid,4``, instead of ``0``.
+      - monitoring - The run fails if Grafana can't query Prometheus.
+      - ovn - ``site.yml`` repairs the link of a router's bridge, and the address
+        of the databases, if they were changed in Open vSwitch.
+      - preflight - A variable whose value is ``omit`` counts as not set, except for
+        ``ansible_host``.
+      - role vm - A run leaves a VM alone that was changed, removed, started or stopped
+        after the run began, and says so.
+      - selftest - A step that crashes in a library is reported with that library's
+        message.
+      - upgrade.yml - It no longer fails with "conflicting action statements" after
+        it has drained the first node.
+      - upgrade.yml - VMs with hardware 2 can't migrate between Debian 12 and 13,
+        so the upgrade stopped halfway. It now names them before it changes anything;
+        they need ``vm_hardware`` 3 and a restart. Drains and migrations refuse such
+        moves beforehand.
+      - vm - A VM can be removed while it migrates, or while the node that it came
+        from is drained.
+      - vm - On Debian 13, Pacemaker was not told which nodes lack CPU features of
+        a running VM with hardware 2, and moves to them were not refused.
+      - vm - Only the VMs that differ are written to Pacemaker. A long run no longer
+        stops a VM that somebody has started meanwhile.
+      - vm/import.yml - Another chipset, graphics card, model of interface or number
+        of sockets is named, as is an operating system that isn't recognised. The
+        refusal of a file with a VM's settings, such as a ``.vmx``, says what to import
+        instead.
+      - vm/import.yml - Interfaces from OVF and libvirt keep the order of their slots.
+        A guest of Xen whose clock is in a time zone gets ``vm_clock=localtime``.
+      - vm/import.yml - a VM that the inventory makes from a ``vm_image`` is refused
+        before the old machine is stopped, instead of failing after its disks were
+        copied.
+      - vm_power - Stopping a VM that Pacemaker is about to start keeps it off, and
+        starting one that it is about to stop starts it again.
+      - vm_snapshot, backup - A VM with several disks is paused if its guest agent
+        hangs. If a freeze ends too early, the snapshot is taken again with the VM
+        paused.
+      major_changes:
+      - A cluster can do without Ceph. An inventory that has ``storage_pools`` and
+        no disks for Ceph keeps its records in Debian's etcd. An existing cluster
+        keeps its Ceph.
+      - A pool of the kind ``mirrored`` keeps the disks of each VM on a pair of nodes
+        with DRBD, on Debian 13. The VM migrates and fails over within its pair, which
+        is chosen for it, or named in ``vm_pair``.
+      - 'Every node has the command ``cairn``, which works without the manager: status,
+        lists, the serial console, power, migrations, snapshots and drains.'
+      - backup - Backs up disks in those pools in the same format, and reads only
+        what has changed while the VM has been running. Any backup can be restored
+        to any pool. The self-test's new part ``pools`` lets each node write to its
+        pools.
+      - manager - One console shows and operates several clusters, and so do the API,
+        the Python client and ``cairn --cluster``. ``cairn cluster add`` writes ``manager_clusters``
+        and ``manager_trusts``. Each cluster keeps its own users and rights.
+      - manager - Tasks on different VMs run side by side, also during a drain, a
+        rolling update or a change of the network. Power, changes of a VM, new VMs,
+        removals, clones, renaming, snapshots, rollbacks, backups, migrations and
+        images are calls that need no playbook.
+      - pools - New role for disks outside Ceph. ``storage_pools`` declares pools
+        on a node's own disks (thin LVM), on NFS, and on a SAN (iSCSI or Fibre Channel),
+        and ``vm_disks[].pool`` names them like a pool of Ceph. A variable ``storage_pools``
+        of another role is ignored, with a warning.
+      minor_changes:
+      - An overlay can extend to switches and other clusters with EVPN (``evpn`` in
+        ``network_overlays``, and ``network_evpn``).
+      - Drains, rolling reboots and rolling updates go on while others start, stop,
+        create, remove, rename or migrate VMs.
+      - Prometheus no longer asks remote nodes about Pacemaker. Each of them fetched
+        the whole CIB from a member for that.
+      - The copies in a mirrored pool are compared every ``verify_days``. The status,
+        the console and the alerts name each VM that lacks two equal ones.
+      - The playbook ``vm/import`` and the module ``appliance_info`` read a ``.vmx``
+        with its disks, also if they are split.
+      - The playbook ``xcp`` gives a pool of XCP-ng 8.3 a shared storage repository
+        from its own disks, with Ceph in a storage VM on each host. It has only met
+        a stand-in of XAPI. For it, ``requirements.txt`` has ``XenAPI`` and ``pycdlib``.
+      - The playbooks ``vm/list_vmware`` and ``vm/import_vmware`` list and import
+        many VMs of vCenter or ESXi, as do the console and ``cairn vmware``. The VMs
+        start while their disks are copied, and ``virt-v2v-in-place`` can give Linux
+        guests virtio. The nodes get the package ``python3-pyvmomi``.
+      - 'Whatever changes a VM or holds it still claims it first: migrations, snapshots,
+        schedules, backups, mirroring, exports, clones, rollbacks, renames, restores,
+        disk moves and power. The second one waits and says for what; timers are postponed.
+        A power-off never waits.'
+      - '``outdated_info`` returns Ceph''s major release before and after an update,
+        with ``ceph: true``.'
+      - '``site.yml -e preflight_all_roles=true`` runs all roles, also those in which
+        it would find no work. The console and AWX offer the same switch.'
+      - '``vm/move_to_cluster.yml`` moves a running VM with its disks to another cluster,
+        from any kind of pool to any other. Its two halves, ``vm/send.yml`` and ``vm/receive.yml``,
+        are tasks of the console, too. The clusters need no logins at each other.
+        A manager that shows both clusters does all of it, from the VM''s page, ``cairn
+        cluster move`` or ``/api/v1/moves``.'
+      - '``vm/snapshot.yml``, ``vm/remove_snapshot.yml``, ``vm/rollback.yml`` and
+        ``vm/export.yml`` no longer take the cluster''s lock.'
+      - balance_info - With ``pools``, it also plans to move the copies of VMs in
+        a mirrored pool. ``playbooks/balance.yml`` does that unless you pass ``move_copies=false``.
+      - bridge - With ``only_unused``, ``state=absent`` refuses a link with addresses
+        or routes, and keeps one that the module did not create.
+      - bridge - ``vxlan.evpn`` leaves the entries alone that a routing daemon adds
+        to the flood list.
+      - ha - After a loss of power, VMs start elsewhere sooner, and the disks of other
+        VMs wait about half as long. The lookout asks the BMC early.
+      - ha - The guard and the lookout no longer write to Ceph's audit log while nothing
+        happens.
+      - ha - ``ha_start_timeout`` gives slow nodes more than 120 s to start a VM,
+        also as the target of a live migration.
+      - health_info - The status, the verification, the usage report and the console
+        show the pools outside Ceph, and report one that is silent or full.
+      - lab - The VMs of ``make demo`` have the CPU model Nehalem, which libvirt checks
+        as it does with KVM. Those of a running demo get it at their next start.
+      - lab - With ``LAB_DRIVER=uml``, nodes run Debian's User Mode Linux, and have
+        LVM, VLANs, bonds and AppArmor on any machine.
+      - lab - ``make test`` takes less than half as long. Its other checks are in
+        ``make test-wide``, and ``make test-changed`` selects the suites for a change.
+      - libvirt - With ``libvirt_guests=false``, a cluster only serves storage. VMs
+        are refused, and the console offers nothing for them.
+      - libvirt, ovn - The rules stay loaded when ``cairn-protection.service`` or
+        ``cairn-ovn-tunnels.service`` is stopped. Restart these units instead of reloading
+        them.
+      - manager - A VM's page lists its detached disks, and attaches one again.
+      - manager - A change of VMs reads only the nodes and the VMs that it concerns,
+        and proposals share what they don't change. Before, each proposal read the
+        whole inventory, and kept a copy of it.
+      - manager - An image or CD that you remove goes to the trash, unless clones
+        or drives need it.
+      - manager - Console, API and ``cairn vm rename`` rename a VM in the inventory
+        and in the cluster, as one change that can be reverted.
+      - manager - Forms show what is left of a quota, and so do ``cairn quotas`` and
+        ``GET /api/v1/quotas``.
+      - manager - Mirrored VMs are listed in both clusters, also in one whose inventory
+        lacks them, with the age of their copy. Their pages have buttons to give them
+        away and take them over.
+      - manager - Names, monitoring and the list of backups are updated by one run
+        after many changes, and no longer by each change's own.
+      - manager - The console has the whole handbook with its index, the reference
+        pages and the changelog, under Maintenance.
+      - manager - The console's **Tasks**, a VM's page, ``GET /tasks`` and ``cairn
+        tasks`` show what runs, what waits and for what, and what has ended, also
+        work that the manager has not started. What waits can be cancelled, also by
+        a tenant.
+      - manager - The page Storage and ``cairn trash`` show the trash, detached disks
+        and unused images, with Restore and Delete. A detached disk no longer counts
+        under its VM.
+      - migration - ``cancel_on_exit`` needs no lock. With it, the module waits for
+        a VM that is on its way to another node.
+      - monitoring - The alert ``DiskSilent`` names a disk that hangs, is offline,
+        or fails the commands of ``smartctl``. The other disks are still checked.
+      - monitoring - ``monitoring_console_url`` says where people reach the console,
+        for example behind a proxy. Messages of ntfy link to the handbook, too. A
+        webhook's ``externalURL`` is the console's address, instead of Alertmanager's,
+        which nobody could reach.
+      - network - ``network_absent`` removes bridges, bonds, VLANs and overlays from
+        the nodes, unless they are in use or were taken over. The manager sets it
+        when you remove one. Links that are only left out of the inventory stay, as
+        before.
+      - node_info - Add the option ``only_vms``.
+      - node_info - Returns ``rules``, ``sysctl_unapplied`` and ``ovn_switch``.
+      - node_info - The option ``pool_devices`` describes the disks of local and mirrored
+        pools. Preflight checks them before the first change.
+      - node_info - ``vm_relocations`` has the VMs that are moving from or to another
+        cluster.
+      - node_info - ``vm_sizes`` and a domain's ``next_size`` have the CPUs and memory
+        with which VMs start next.
+      - playbooks/bootstrap.yml proposes a mirrored pool without Ceph for volumes
+        of RAID controllers, and for two servers with a witness. With ``confirm=true``
+        it still installs Ceph, unless you pass ``storage=mirrored``.
+      - playbooks/vm/choose_copy.yml shows both copies of a VM after a split brain
+        or the loss of the current one, and keeps the one that you choose.
+      - playbooks/vm/migrate.yml - It no longer takes the cluster's lock, so ``cluster_lock``
+        makes no difference. It only waits for, reports and cancels its own VMs. Ctrl-C
+        cancels migrations once ``site.yml`` has brought this release to the nodes.
+      - playbooks/vm/pair.yml gives running VMs in a mirrored pool another second
+        node, or moves all copies off a node.
+      - preflight - ``preflight_quotas`` limits the VMs, CPUs, memory and disk space
+        per pool of a tenant or a group. It holds for the console, a push and the
+        playbooks. Only growth is refused, never what exists.
+      - rbd_image - With ``requires``, an image is only created on a node that has
+        another one.
+      - rbd_trash, rbd_trash_info - New modules list the trash and detached disks,
+        move an unused image to the trash, restore one, or delete it by its ID. The
+        playbooks ``trash``, ``move_to_trash``, ``restore_from_trash`` and ``delete_from_trash``
+        use them.
+      - role vm - Its steps for disks and seeds are one task, and so are those of
+        a removal.
+      - settle - The options ``vms`` and ``nodes`` limit what it waits for and reports.
+        It shows what a migration waits for.
+      - vm - Each VM's resource has a copy of the template ``cairn-vm`` instead of
+        a reference, which Pacemaker reads faster. The next run of ``site.yml`` changes
+        all resources without restarting a VM. A new ``ha_start_timeout`` now also
+        needs the role ``vm``.
+      - vm - Many highly available VMs are handed to Pacemaker, and started, in waves,
+        with a pause for its daemons after each.
+      - vm - The option ``disks_on`` keeps a VM on the node that has its local disks.
+        A live migration or a drain takes these disks along.
+      - vm, domain - Hardware 3 is hardware 2 with a socket for each vCPU. The role
+        gives it to new VMs while a node has Debian 12. Other VMs keep theirs. Desktop
+        editions of Windows use only two sockets, so ``site.yml`` and the import warn
+        of a new Windows with more vCPUs.
+      - vm, domain - New domains can't sleep or hibernate.
+      - vm_power - ``step_since`` makes a request a step of a longer operation.
+      release_summary: Disks can now also be on a node's own drives, on NFS or a SAN,
+        or mirrored by DRBD, and a cluster can do without Ceph. VMs move between pools
+        and clusters while they run, and can be imported from VMware. The manager
+        has tenants with quotas, a trash, and one console for several clusters.
+      security_fixes:
+      - On Debian's Ceph, the holder of any Ceph key can become the administrator
+        (CVE-2025-30156). Give the keys of ``services_clients`` only to machines that
+        you trust like a node; ``docs/handbook/security.md`` has the details. This
+        release doesn't fix Ceph.
+      - '``support.yml`` also hides Ceph''s keys of the type ``aes256k``.'
+      - libvirt, ovn - The rules of security groups, overlays and tunnels return at
+        once after ``nft flush ruleset``, a change by hand, or a stop of ``nftables.service``.
+        If they are missing or altered, ``status.yml`` says so, ``verify.yml`` fails,
+        and ``site.yml`` loads them.
+      - manager - A tenant could read the settings of any VM, and the names of other
+        VMs in refusals, differences and their own settings. Each address is now closed
+        to tenants unless it is listed.
+      - manager - A tenant whose new VM had the name of somebody else's removed one
+        saw that VM's history.
+      - manager - An operator could stop, pause or power off the manager and storage
+        VMs. That now needs the role ``change``.
+      - manager - Revoking a token now also ends the tokens that were created with
+        it.
+      - manager - The login and the query of a URL, such as that of an image, were
+        shown to viewers and tenants. If such users exist, change these passwords
+        and tokens.
+      - manager - The open form of a user gave back rights and SSH keys that somebody
+        else had taken away meanwhile.
+      - rbd_image, image_file - Errors no longer show the login or the query of a
+        source's URL.
+    fragments:
+    - 1.2.0.yml
+    - all-roles.yml
+    - awx-and-ceph.yml
+    - changes.yml
+    - claims.yml
+    - disks-and-schedules.yml
+    - evpn.yml
+    - failover.yml
+    - field.yml
+    - handbook-links.yml
+    - image-urls.yml
+    - import-image.yml
+    - kvm.yml
+    - lab.yml
+    - large-inventories.yml
+    - many-vms.yml
+    - moves.yml
+    - other-cluster.yml
+    - pairs.yml
+    - pools-at-run-time.yml
+    - pools.yml
+    - quotas.yml
+    - remote-nodes.yml
+    - required-image.yml
+    - room.yml
+    - rules.yml
+    - several-clusters.yml
+    - simulated-loss.yml
+    - slow-nodes.yml
+    - task-list.yml
+    - tasks-side-by-side.yml
+    - tenants.yml
+    - trash.yml
+    - upgrade-reboot.yml
+    - vmware.yml
+    - watchdog-timeout.yml
+    - without-ceph.yml
+    - xcp.yml
+    modules:
+    - description: Pass the tickets of a move between two inventories
+      name: cluster_move
+      namespace: ''
+    - description: Create, renew or replace the certificate authority of etcd
+      name: etcd_authority
+      namespace: ''
+    - description: Give a node its certificate for etcd
+      name: etcd_certificate
+      namespace: ''
+    - description: Make a node a member of etcd, or remove members
+      name: etcd_member
+      namespace: ''
+    - description: Create and grow pools of thin LVM on a node's disks
+      name: local_pool
+      namespace: ''
+    - description: Create and grow a node's part of mirrored pools
+      name: mirrored_pool
+      namespace: ''
+    - description: Mount NFS shares as pools for the disks of VMs
+      name: nfs_pool
+      namespace: ''
+    - description: Move unused RBD images to the trash, restore them, or delete them
+        for good
+      name: rbd_trash
+      namespace: ''
+    - description: List the RBD images in the trash, and those that no VM has
+      name: rbd_trash_info
+      namespace: ''
+    - description: Connect a node to the LUNs of its SAN pools
+      name: san_access
+      namespace: ''
+    - description: Create and grow pools of shared LVM on a SAN
+      name: san_pool
+      namespace: ''
+    - description: Return what the storage outside Ceph lacks, as far as it concerns
+        this node
+      name: storage_info
+      namespace: ''
+    - description: Move the second copy of VMs in a mirrored pool to another node
+      name: vm_copies
+      namespace: ''
+    - description: Describe this node's copy of a VM in a mirrored pool, or make it
+        the one that counts
+      name: vm_copy_choice
+      namespace: ''
+    - description: Migrate virtual machines, and wait until they have moved
+      name: vm_migration
+      namespace: ''
+    - description: Choose the two nodes for the disks of new VMs in a mirrored pool
+      name: vm_pair
+      namespace: ''
+    - description: Take the target's next step in moving a VM from another cluster
+      name: vm_receive
+      namespace: ''
+    - description: Take the source's next step in moving a VM to another cluster
+      name: vm_send
+      namespace: ''
+    - description: Make the calls that establish VMs, on behalf of a run or a task
+      name: vm_steps
+      namespace: ''
+    - description: Create Debian VMs on the local storage of hosts of XCP\-ng
+      name: xapi_cloud_vm
+      namespace: ''
+    - description: Take disk controllers away from hosts of XCP\-ng
+      name: xapi_passthrough
+      namespace: ''
+    - description: Make an NFS share a storage repository of all hosts of XCP\-ng
+      name: xapi_sr
+      namespace: ''
+    - description: Propose storage VMs for a pool of XCP\-ng, and write their inventory
+      name: xcp_proposal
+      namespace: ''
+    plugins:
+      filter:
+      - description: Format the trash and detached images as a text table
+        name: trash_table
+        namespace: null
+      - description: The calls of one stage of the role vm
+        name: vm_steps
+        namespace: null
+    release_date: '2027-01-08'
