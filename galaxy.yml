@@ -1,7 +1,7 @@
 ---
 namespace: cairn
 name: hci
-version: 1.2.0
+version: 2.0.0
 readme: README.md
 authors:
   - The cairn.hci authors

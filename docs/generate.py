@@ -39,13 +39,9 @@ ABILITIES = (
     ("copies in a second cluster", "mirroring", "yes", "no"),
 )
 STEPS = yaml.safe_load((ROOT / "docs/steps.yml").read_text())
-# The steps that these versions have added were released with a promise.
-PROMISED = ("0.1.0", "1.0.0")
 SECTIONS = {
-    "For your playbooks": "What a release has offered here keeps working in every later one.",
-    "Steps of our playbooks": "Use the playbooks instead. These were released, so they keep working.",
+    "For your playbooks": "These keep working. If a release breaks one, its changelog has the upgrade step.",
     "Internal": "These are only steps of our playbooks, and may change or disappear in any release.",
-    "Deprecated": "These keep working, with a warning. Each page names the successor.",
 }
 PLAY = """\
 - hosts: {group}
@@ -123,13 +119,9 @@ def table(head: str, options: dict[str, Any]) -> str:
     return "\n".join([f"| {head} | Type | Meaning |", "|---|---|---|", *rows(options)]) + "\n"
 
 
-def section_of(kind: str, name: str, doc: dict[str, Any]) -> str:
+def section_of(kind: str, name: str) -> str:
     """The section of the list to which a plugin belongs, which says what it promises."""
-    if doc["short_description"].endswith("(deprecated)"):
-        return "Deprecated"
-    if name.removeprefix("cairn.hci.") not in STEPS.get(kind, ()):
-        return "For your playbooks"
-    return "Steps of our playbooks" if doc["version_added"] in PROMISED else "Internal"
+    return "Internal" if name.removeprefix("cairn.hci.") in STEPS.get(kind, ()) else "For your playbooks"
 
 
 def list_page(kind: str, plugins: dict[str, Any]) -> str:
@@ -137,7 +129,7 @@ def list_page(kind: str, plugins: dict[str, Any]) -> str:
     listed: dict[str, str] = dict.fromkeys(SECTIONS, "")
     for name, entry in sorted(plugins.items()):
         short, text = name.removeprefix("cairn.hci."), markdown(entry["doc"]["short_description"])
-        listed[section_of(kind, name, entry["doc"])] += f"| [`{short}`]({short}.md) | {text} |\n"
+        listed[section_of(kind, name)] += f"| [`{short}`]({short}.md) | {text} |\n"
     parts = [MADE, f"# {KINDS[kind].capitalize()}\n"]
     for title, lines in listed.items():
         if lines:
@@ -154,7 +146,7 @@ def plugin_page(kind: str, name: str, entry: dict[str, Any]) -> str:
         f"{doc['short_description']}.\n",
         paragraphs(doc["description"]),
     ]
-    if section_of(kind, name, doc) == "Internal":
+    if section_of(kind, name) == "Internal":
         parts += ["**Internal.** This is only a step of our playbooks, and may change or disappear in any release.\n"]
     if doc.get("options"):
         parts += ["## Options\n", table("Option", doc["options"])]

@@ -1,6 +1,5 @@
 ---
-# The modules and filters that are only steps of our playbooks. The docs list them apart, and one that is here when it is first
-# released promises nothing. Those of 0.1 and 1.0.0 keep working.
+# The modules and filters that are only steps of our playbooks. The docs list them apart, and they promise nothing.
 module:
   - awake_node
   - benchmark_probe
@@ -65,10 +64,7 @@ filter:
   - benchmark_table
   - cib_elements
   - clone_problem
-  - cluster_problems
   - declared_usage
-  - disk_replacement
-  - ending
   - foreign_machine
   - import_cds
   - import_disks
@@ -89,8 +85,6 @@ filter:
   - status_table
   - trash_table
   - unanswered
-  - upgrade_order
   - usage_table
   - vm_steps
-  - waiting_updates
   - with_user_data

@@ -22,7 +22,7 @@
     - name: Drain the node, unless something blocks it
       cairn.hci.cluster_node:
         nodes: "{{ drain_names | cairn.hci.named({'availability': 'drained'}) }}"
-        leave_domains: "{{ lookup('cairn.hci.renamed', 'leave_vms', default=false) | bool }}"
+        leave_domains: "{{ leave_vms | default(false, true) | bool }}"
         storage_vms: "{{ groups['storage_vms'] | default([]) }}"
         cancel_on_exit: true
 

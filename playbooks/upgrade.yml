@@ -78,7 +78,7 @@
       cairn.hci.cluster_node:
         name: "{{ item }}"
         availability: drained
-        leave_domains: "{{ lookup('cairn.hci.renamed', 'leave_vms', default=false) | bool }}"
+        leave_domains: "{{ leave_vms | default(false, true) | bool }}"
         storage_vms: "{{ groups['storage_vms'] | default([]) }}"
       delegate_to: "{{ _asked.speaker }}"
       loop: "{{ _upgrade.now + _upgrade.later }}"

@@ -120,7 +120,7 @@ also:
       - plugins/{action/recovery,plugin_utils/bootstrap/inventory_folder}.py
       - plugins/module_utils/{backup/{job,manifests,restic},mirror/{guard,record,vm},restore/repository,snapshot/{records,take}}.py
       - plugins/module_utils/pools/{mirrored,stored}/table.py
-      - plugins/module_utils/{operations/custody,relocation/ticket}.py
+      - plugins/module_utils/{operations/{custody,records},relocation/ticket}.py
 
 # Only the first row that has a file counts, so narrow rows stand before wide ones. Name the one suite that proves the code best.
 # After these rows, tests/lab/NAME and molecule/NAME select test-NAME.
@@ -333,7 +333,7 @@ first:
   - what: migrations
     run: [test-migrations]
     paths:
-      - playbooks/{,vm/,steps/}*migrat*
+      - playbooks/{vm,steps}/*migrat*
       - plugins/*/{migrat*,pacemaker/*migration*,pacemaker/moves.py,pacemaker/underway.py,libvirt/arrival.py}
       - plugins/*/{vm_migration.py,pacemaker/ownership.py,pacemaker/scope.py,command_line}
       - roles/ha/*/{*migrat*,cairn-move.service}
@@ -410,7 +410,7 @@ first:
     run: [test-wide]
     paths:
       - roles/{base,cairn,ceph,ha,libvirt,verify,vm}
-      - playbooks/{ask.yml,site.yml,status.yml,support.yml,verify.yml,steps,vars,vm/power.yml}
+      - playbooks/{site.yml,status.yml,support.yml,verify.yml,steps,vars,vm/power.yml}
       - plugins/{action,callback,filter,inventory,lookup,modules}
       - plugins/plugin_utils/{actions,capacity,cluster,common,ha,internals,planning,read,reports,runs,storage,support,verbs,vm}
       - plugins/module_utils/{*.py,agent,ceph,health,libvirt,look,node,pacemaker,rbd,store,support}

@@ -2,4 +2,4 @@
 
 from __future__ import annotations
 
-__version__ = "1.2.0"
+__version__ = "2.0.0"

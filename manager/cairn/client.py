@@ -26,7 +26,7 @@ from websockets.exceptions import InvalidStatus
 from websockets.sync.client import connect
 from websockets.sync.connection import Connection
 
-from cairn.errors import Missing, Refused, Unavailable
+from cairn.errors import Refused, Unavailable
 from cairn.models import (
     UNDER_WAY,
     Acceptance,
@@ -380,21 +380,7 @@ class Cairn:
 
     def power(self, vms: list[str], state: str) -> list[Run]:
         """Bring VMs into one of the states of `Power`. The inventory remembers it for those that it has."""
-        try:
-            return self._send(list[Run], "power", Power.model_validate({"vms": vms, "state": state}))
-        except Missing:
-            if not {vm.name for vm in self.vms()}.issuperset(vms):
-                raise
-        # A manager of 1.0.0 lacks that route.
-        said = {
-            vm.name: self.vm(vm.name).settings.get("vm_power") for vm in self.vms() if vm.name in vms and vm.declared
-        }
-        lasts = state in ("running", "stopped", "paused")
-        edited = [vm for vm, power in said.items() if lasts and state != (power or "running")]
-        edits = [Edit(host=vm, settings={"vm_power": state}) for vm in edited]
-        runs = [self.apply(self.propose(*edits).id)] if edits else []
-        others = [vm for vm in vms if vm not in edited]
-        return [*runs, self.start("power", {"vms": others, "power": state})] if others else runs
+        return self._send(list[Run], "power", Power.model_validate({"vms": vms, "state": state}))
 
     def tasks(self, vm: str = "", limit: int = 100) -> list[Task]:
         """Return all that runs or waits, whoever has started it, and then up to `limit` runs that have ended."""

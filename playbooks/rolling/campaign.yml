@@ -16,7 +16,7 @@
       cairn.hci.cluster_node:
         name: "{{ inventory_hostname }}"
         availability: drained
-        leave_domains: "{{ lookup('cairn.hci.renamed', 'leave_vms', default=false) | bool }}"
+        leave_domains: "{{ leave_vms | default(false, true) | bool }}"
         storage_vms: "{{ groups['storage_vms'] | default([]) }}"
       delegate_to: "{{ _asked.speaker }}"
       throttle: 1

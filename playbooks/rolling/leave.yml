@@ -37,7 +37,7 @@
   cairn.hci.cluster_node:
     name: "{{ inventory_hostname }}"
     availability: drained
-    leave_domains: "{{ rolling_stays_up | default(false) or lookup('cairn.hci.renamed', 'leave_vms', default=false) | bool }}"
+    leave_domains: "{{ rolling_stays_up | default(false) or leave_vms | default(false, true) | bool }}"
     storage_vms: "{{ groups['storage_vms'] | default([]) }}"
     cancel_on_exit: true
   delegate_to: "{{ speaker }}"

@@ -13,7 +13,7 @@
       cairn.hci.verb:
         checks: [still_empty]
         answers:
-          may_stay: "{{ lookup('cairn.hci.renamed', 'leave_vms', default=false) | bool }}"
+          may_stay: "{{ leave_vms | default(false, true) | bool }}"
 
 - name: Reboot the node
   block:

@@ -36,15 +36,3 @@
         _silence: "{{ hostvars | cairn.hci.unanswered(groups['nodes']) }}"
       run_once: true
       register: _asked
-
-- name: Group the nodes for a playbook that is not ours
-  hosts: "{{ 'nodes' if _need_groups | default(_verb is not defined) else [] }}"
-  gather_facts: false
-  tasks:
-    - name: Create the groups answering, speakers and with_storage_vm
-      ansible.builtin.add_host:
-        name: "{{ item.1 }}"
-        groups: "{{ item.0.key }}"
-      loop: "{{ _asked | dict2items | selectattr('key', 'in', ['answering', 'speakers', 'with_storage_vm']) | subelements('value') }}"
-      loop_control: {label: "{{ item.1 }}"}
-      changed_when: false

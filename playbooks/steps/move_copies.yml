@@ -5,7 +5,7 @@
     vms: "{{ balance_found.balance.copies }}"
 
 - name: Migrate the VMs to their new copies
-  ansible.builtin.include_tasks: ../steps/migrate.yml # Not playbooks/migrate.yml.
+  ansible.builtin.include_tasks: ../steps/migrate.yml
   loop: "{{ balance_found.balance.later_batches }}"
   loop_control: {loop_var: migrate_wanted, label: "{{ migrate_wanted | map(attribute='name') | join(', ') }}"}
   when: not ansible_check_mode # No copy has moved.

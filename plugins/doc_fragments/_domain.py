@@ -418,11 +418,6 @@ STORAGE = r"""
       - By name, the O(hardware) that a domain gets if this task creates it. Existing domains keep theirs.
     type: dict
     version_added: 1.1.0
-  warn_of_defaults:
-    description: Whether to warn if a new guest gets a default that differs from that of version 0.1.
-    type: bool
-    default: true
-    version_added: 1.1.0
 """
 
 

@@ -8,15 +8,12 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.certificates import now
-from ansible_collections.cairn.hci.plugins.module_utils.health.cluster import differences
-from ansible_collections.cairn.hci.plugins.module_utils.health.nodes import certificate_problems
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import silence
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import node_facts
-from ansible_collections.cairn.hci.plugins.plugin_utils.reports.overview import overview, update_problems, verified
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports.overview import overview, verified
 from ansible_collections.cairn.hci.plugins.plugin_utils.reports.status import table
 
 
@@ -41,23 +38,6 @@ def single_results(node: Object) -> Object:
     ha, ovn, tls = (node.get(name) or {} for name in ("cairn_ha", "cairn_ovn", "cairn_tls"))
     errors = {"certificates": silence.complaint(tls)} if "msg" in tls else {}
     return {**ha, **ovn, **tls, "ceph": node.get("cairn_ceph") or None, "errors": errors}
-
-
-def cluster_problems(
-    plan: Object, ceph: Object, domains: Mapping[str, list[Object]], ha: Object | None = None
-) -> list[str]:
-    """Return a sentence for each difference from the plan."""
-    return [one.text for one in differences(plan, ceph, domains, ha)]
-
-
-def ending(certificates: list[Object], days: int = 0) -> list[str]:
-    """Return a sentence for each certificate that has expired or will within `days`."""
-    return [one.text for one in certificate_problems(certificates, days, now())]
-
-
-def waiting_updates(plan: Object, hostvars: Mapping[str, Object]) -> list[str]:
-    """Return a sentence for each kind of update that waits for an administrator, on nodes and storage VMs."""
-    return [one.text for one in update_problems(plan, hostvars)]
 
 
 def unanswered(hostvars: Mapping[str, Object], names: Iterable[str]) -> list[str]:
@@ -136,8 +116,5 @@ class FilterModule:
             "snapshot_table": snapshot_table,
             "trash_table": trash_table,
             "balance_table": balance_table,
-            "cluster_problems": cluster_problems,
-            "ending": ending,
-            "waiting_updates": waiting_updates,
             "unanswered": unanswered,
         }

@@ -100,11 +100,9 @@ def asking(key: str, query: Callable[[Object], object], options: Object) -> Entr
     return Entry(calls.ask, query, options, key)
 
 
-def run(entry: Entry, warning: str = "") -> None:
+def run(entry: Entry) -> None:
     """The `main()` of a module."""
     module = SilentModule(argument_spec=entry.options, supports_check_mode=True, **entry.rules)
-    if warning:
-        module.warn(warning)
     result = calls.with_warnings(entry.work(entry.target, module.params, module.check_mode, entry.detail))
     hide(module, set(result.pop("hidden", ())))
     for text in result.pop("warnings", ()):
@@ -119,9 +117,9 @@ def run_module(resource: type[Resource], options: Object, common: Object | None 
     run(managing(resource, options, common))
 
 
-def run_info(resource: type[Resource], common: Object | None = None, warning: str = "") -> None:
+def run_info(resource: type[Resource], common: Object | None = None) -> None:
     """The `main()` of an `_info` module."""
-    run(listing(resource, common), warning)
+    run(listing(resource, common))
 
 
 def run_function(function: Callable[[Object, bool], Object], options: Object) -> None:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import subprocess
-from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -25,7 +24,6 @@ class Release:
     name: str
     commit: str
     formats: dict[str, int]
-    differences: Sequence[str] = ()
 
     def __str__(self) -> str:
         """The name."""

@@ -87,7 +87,7 @@ MAY_USE_CEPH = (
     "doc_fragments/_ceph.py",
     "cairn/server/cluster/news/ceph.py",
     # Where there is Ceph, seeds and the variables of UEFI are RBD images.
-    *(f"modules/{name}.py" for name in ("cloud_init_seed*", "secure_boot_certificates")),
+    *(f"modules/{name}.py" for name in ("cloud_init_seed", "secure_boot_certificates")),
 )
 
 

@@ -8,12 +8,10 @@ Private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from contextlib import suppress
 from functools import cached_property
 from pathlib import Path
 from threading import Thread
-from types import MappingProxyType
 from typing import Any
 from xml.etree import ElementTree as ET
 
@@ -69,9 +67,6 @@ class Domains(PartOfVms, LibvirtResource):
 
     plural = "domains"
     needs_store = False
-    changed_defaults: Mapping[str, str] = MappingProxyType(
-        {"vnc": "a new guest gets a VNC screen on its node's loopback address; set vnc to true or false."}
-    )
 
     def __init__(self, params: Object) -> None:
         """Keep the options."""
@@ -213,7 +208,6 @@ class Domains(PartOfVms, LibvirtResource):
         if wanted["state"] == "absent" or not self.configures(changes):
             return changes
         if current is None:
-            self.warn_of_defaults(name)
             if self.host is not None:
                 self.planned[name] = to_dict(domain_xml(wanted, self.host))
             return changes
@@ -222,14 +216,6 @@ class Domains(PartOfVms, LibvirtResource):
         self.planned[name] = after = to_dict(root)
         ceilings = {field: after[field] for field in CEILINGS if after[field] != current[field]}
         return plan(current, live, wanted | ceilings)
-
-    def warn_of_defaults(self, name: str) -> None:
-        """Warn if the task leaves an option of a new domain to a default that version 0.1 didn't have."""
-        if self.params.get("warn_of_defaults"):
-            item = next(item for item in self.wanted if item["name"] == name)
-            for option, sentence in self.changed_defaults.items():
-                if item.get(option) is None:
-                    warn(f"Unlike in cairn.hci 0.1, {sentence}")
 
     def predict(self, current: Object | None, wanted: Object, changes: list[Change]) -> Object | None:
         """Predict the domain for check mode."""

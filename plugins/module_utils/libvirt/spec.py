@@ -107,5 +107,4 @@ STORAGE: Object = {
     "ceph_secret_uuid": SECRET,
     "domain_type": {"type": "str", "choices": ["auto", "kvm", "qemu"], "default": "auto"},
     "new_hardware": {"type": "dict"},
-    "warn_of_defaults": {"type": "bool", "default": True},
 }

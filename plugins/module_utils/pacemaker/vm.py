@@ -144,9 +144,6 @@ class Vms(Domains):
 
     plural = "vms"
     needs_store = True
-    changed_defaults = MappingProxyType(
-        {**Domains.changed_defaults, "power": "a new VM stays stopped; set power to running or stopped."}
-    )
 
     def __init__(self, params: Object) -> None:
         """Keep the options."""

@@ -131,7 +131,6 @@ class Guests:
         return {
             **(ceph.guest_options(self.finder.storage, self.plan["fsid"]) if has_ceph() else {}),
             "domain_type": self.plan["domain_type"],
-            "warn_of_defaults": False,
         }
 
     def import_base(self, path: str) -> None:

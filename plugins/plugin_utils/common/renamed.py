@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Variables of the inventory and of playbooks whose old names keep working. Pure.
+"""Variables that stored inventories may have under an old name. Pure.
 
 Private to the collection.
 """
@@ -17,7 +17,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 RENAMED = {
     "ha_domain": "ha_failure_domain",
     "ha_token": "ha_token_ms",
-    "leave_domains": "leave_vms",
     "network_groups": "network_security_groups",
 }
 # Unanswered questions of a survey, and the defaults of roles.

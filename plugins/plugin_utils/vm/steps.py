@@ -120,7 +120,7 @@ class Steps:
 
     def _common(self, node: str) -> Object:
         kind, hardware = self.plan["nodes"][node]["vm_domain_type"], {**self.plan["hardware"], **self.restored}
-        return {"domain_type": kind, "new_hardware": hardware, "warn_of_defaults": False, **self._access()}
+        return {"domain_type": kind, "new_hardware": hardware, **self._access()}
 
 
 def base_of(item: Object) -> str:

@@ -29,7 +29,6 @@
   cairn.hci.domain:
     domains: ["{{ storage_vm_own.domain }}"]
     domain_type: "{{ cairn_plan.nodes[inventory_hostname].vm_domain_type }}"
-    warn_of_defaults: false
   register: _storage_vm_domain
 
 - name: Show which changes need a restart

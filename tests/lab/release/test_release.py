@@ -87,7 +87,7 @@ def test_upgrade_from_the_last_release(released, cluster, site, play, record_pro
     assert list(map(cluster.sampler.pids, VMS)) == before, "a VM was restarted"
 
     other = min(cluster.nodes.keys() - cluster.sampler.nodes("vm1"))
-    play("../tests/lab/release/deprecated", vms="vm1", to=other)
+    play("vm/migrate", vms="vm1", to=other)
     assert other in cluster.sampler.nodes("vm1")
 
     if point:

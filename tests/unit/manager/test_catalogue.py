@@ -15,8 +15,8 @@ from cairn.server.settings import Settings
 from tests.unit.programs import ROOT
 
 CATALOGUE = Catalogue(Settings(collections=ROOT / "collections"))
-# They set up AWX, come before there is a manager, or are deprecated names.
-OTHERS = {"adopt.yml", "awx.yml", "bootstrap.yml", "xcp.yml", "ask.yml", "migrate.yml", "vm/move_to_cluster.yml"}
+# They set up AWX, or come before there is a manager.
+OTHERS = {"adopt.yml", "awx.yml", "bootstrap.yml", "xcp.yml", "vm/move_to_cluster.yml"}
 
 
 def files_of(file: Path, known: set[Path]) -> set[Path]:
@@ -56,7 +56,7 @@ def test_a_verb_is_complete(verb: Verb) -> None:
     ("verb", "given", "found"),
     [
         ("drain", {"node": " node2 ", "leave_vms": "on"}, {"node": "node2", "leave_vms": True}),
-        ("drain", {"node": "node2", "leave_domains": "on"}, {"node": "node2", "leave_vms": True}),
+        ("drain", {"node": "node2", "leave_vms": "on"}, {"node": "node2", "leave_vms": True}),
         # AWX sends every question of a survey, and "" for those without an answer.
         ("drain", {"node": "node2", "leave_vms": "", "drain_timeout": ""}, {"node": "node2"}),
         ("migrate", {"vms": "web1, web2,web1", "to": None}, {"vms": ["web1", "web2"]}),
@@ -86,11 +86,6 @@ def test_answers(verb: str, given: dict[str, Any], found: dict[str, Any]) -> Non
             "import",
             {"vm": "web9", "source": "https://root:secret@esxi1/web9.ova"},
             {"source": "Old machine: leave the password out of the URL, which all users can see."},
-        ),
-        (
-            "drain",
-            {"node": "node2", "leave_domains": True, "leave_vms": False},
-            {"": "leave_vms and its old name leave_domains have different values; use only leave_vms."},
         ),
         (
             "list_vmware",

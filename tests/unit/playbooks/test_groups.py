@@ -9,8 +9,6 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Pro
 
 from tests.unit.programs import ROOT
 
-from .conftest import Play
-
 TARGET = re.compile(r"^ +(?:hosts|delegate_to): ([\w:]+)", re.MULTILINE)
 
 
@@ -32,11 +30,3 @@ def test_no_group_takes_a_name_from_the_user() -> None:
     files = [*ROOT.glob("playbooks/**/*.yml"), *ROOT.glob("roles/*/tasks/*.yml")]
     assert [file.name for file in files if "group_by" in file.read_text()] == []
     assert not is_refused("monitors")
-
-
-def test_a_playbook_of_the_user_gets_the_groups_of_earlier_releases(play: Play) -> None:
-    hosts = {"nodes": {"hosts": {"node1": {"ha_witness": True}, "node2": None, "node3": None}}}
-    ask = {"ansible.builtin.import_playbook": "cairn.hci.steps.ask"}
-    show = {"ansible.builtin.debug": {"msg": "{{ groups.answering | join }} {{ groups.speakers | join }}"}}
-    done = play([ask, {"hosts": "speakers[0]", "gather_facts": False, "tasks": [show]}], hosts, {"silent": ["node3"]})
-    assert "node1node2 node2node1" in done.words

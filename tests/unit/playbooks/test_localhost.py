@@ -49,9 +49,9 @@ def test_each_play_on_localhost_gets_inventory_dir():
 
 
 def test_each_host_that_a_playbook_adds_gets_inventory_dir():
-    """Otherwise, it is null there. The two exceptions only change hosts that exist."""
+    """Otherwise, it is null there. The exception only changes hosts that exist."""
     texts = {
         path.name: path.read_text() for path in (ROOT / "playbooks").rglob("*.yml") if "add_host" in path.read_text()
     }
     tasks = [(name, part.partition("\n\n")[0]) for name, text in texts.items() for part in text.split("add_host:")[1:]]
-    assert {name for name, task in tasks if "inventory_dir" not in task} == {"ask.yml", "cds.yml"}
+    assert {name for name, task in tasks if "inventory_dir" not in task} == {"cds.yml"}

@@ -1,4 +1,4 @@
-"""Old names in playbooks and roles, and playbooks that people have written for an earlier release."""
+"""Variables that have two names, and roles in the playbooks of users."""
 
 from __future__ import annotations
 
@@ -15,21 +15,10 @@ from .test_campaign import campaign
 HOSTS = {"nodes": {"hosts": {"node1": None}}}
 
 
-@pytest.mark.parametrize(
-    ("given", "left"),
-    [("leave_vms=", False), ("leave_vms=true", True), ("leave_domains=true", True), ('{"leave_vms": false}', False)],
-)
-def test_a_playbook_takes_either_name(play: Play, given: str, left: bool) -> None:
+@pytest.mark.parametrize(("given", "left"), [("leave_vms=", False), ("leave_vms=true", True)])
+def test_leave_vms_reaches_the_module_as_leave_domains(play: Play, given: str, left: bool) -> None:
     done = play(campaign(), HOSTS, {}, "-e", given)
     assert [call[2]["leave_domains"] for call in done.calls if "leave_domains" in call[2]] == [left]
-    assert ("leave_domains is now called leave_vms" in done.text) == ("leave_domains" in given)
-
-
-def test_names_that_disagree_change_nothing(play: Play) -> None:
-    done = play(campaign(), HOSTS, {}, "-e", "leave_domains=true leave_vms=false")
-    assert done.status != 0
-    assert "leave_vms and its old name leave_domains have different values" in done.words
-    assert "cluster_node" not in [call[0] for call in done.calls]
 
 
 @pytest.mark.parametrize("name", ["network_groups", "network_security_groups", "something_else"])
@@ -39,11 +28,11 @@ def test_a_role_takes_either_name(play: Play, name: str) -> None:
     assert ("nftables" in done.calls[0][2]["packages"]) == name.startswith("network_")
 
 
-def test_a_change_of_the_network_leaves_vms_whatever_the_old_name_says(play: Play) -> None:
+def test_a_change_of_the_network_leaves_vms_whatever_leave_vms_says(play: Play) -> None:
     [change] = yaml.safe_load((ROOT / "playbooks/steps/network.yml").read_text())
     tasks = [{"cairn.hci.node_info": None}, {"ansible.builtin.import_tasks": str(ROOT / "playbooks/rolling/leave.yml")}]
     playbook = [change | {"hosts": "nodes", "tasks": tasks}]
-    done = play(playbook, HOSTS, {"heals_in": 0, "checks": []}, "-e", "speaker=node1 leave_domains=false")
+    done = play(playbook, HOSTS, {"heals_in": 0, "checks": []}, "-e", "speaker=node1 leave_vms=false")
     assert [call[2]["leave_domains"] for call in done.calls if call[0] == "cluster_node"] == [True], done.text
 
 

@@ -43,13 +43,12 @@ USES = sorted(set(uses()))
 
 def test_every_optional_question_has_a_default_in_its_playbook() -> None:
     texts = "".join(file.read_text(encoding="utf-8") for file in FILES)
-    renamed = re.findall(r"'cairn.hci.renamed', '(\w+)', default=", texts)  # See test_renamed.py.
     checks = "".join(file.read_text(encoding="utf-8") for file in ROOT.glob("plugins/plugin_utils/verbs/*.py"))
     decided = OPTIONAL.intersection(re.findall(r'(?:run\.(?:flag|text|get|names)\(|_mapping\(run, )"(\w+)"', checks))
     # These have the default of their role. A survey always answers a question with two choices.
     switches = {one["name"] for verb in VERBS for one in verb.get("questions", []) if one.get("type") == "bool"}
     decided |= switches.intersection(re.findall(r"'cairn.hci.checked', '(\w+)'", texts))
-    assert {name for _file, name, _expression in USES} | set(renamed) | decided == OPTIONAL
+    assert {name for _file, name, _expression in USES} | decided == OPTIONAL
 
 
 @pytest.mark.parametrize(("file", "name", "expression"), USES)

@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 import subprocess
 from contextlib import closing
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -15,6 +16,10 @@ import pytest
 from ansible_collections.cairn.hci.plugins.action.recovery import ActionModule
 from ansible_collections.cairn.hci.plugins.module_utils.formats import VERSIONS, UnknownFormat, understood, versioned
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import Held, held, record_text
+from ansible_collections.cairn.hci.plugins.module_utils.operations import custody
+from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import table as mirrored
+from ansible_collections.cairn.hci.plugins.module_utils.pools.stored import table as stored
+from ansible_collections.cairn.hci.plugins.module_utils.relocation.ticket import from_ticket
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import inventory_folder, laptop
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.archive import RECOVERY
 from cairn.server.inventory import Inventory
@@ -22,7 +27,9 @@ from cairn.server.runs.past import Past
 from cairn.server.settings import Settings
 
 from tests.unit.last_release import RELEASES, ROOT, Release
+from tests.unit.store import MemoryStore
 
+from . import store_tables
 from .conftest import Unpacked, python_in
 
 HOST_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIBw7Jr1xk2GfFvXqjY0m3cVd8sKq5uTz9oLhN4aPeRiW"
@@ -76,6 +83,37 @@ def test_a_mirror_record_names_its_owner(release: Release, unpacked: Unpacked) -
     for record in (python_in(unpacked(release), "-c", WRITE_MIRROR), record_text("web.1", "east", 3, images)):
         assert held(images[1], b"", record.encode()) == Held(images[1], "web.1", False, "east", 3, images)
     assert json.loads(record)["format"] == VERSIONS["mirror"]
+
+
+def store_of(release: Release, unpacked: Unpacked) -> tuple[MemoryStore, str]:
+    """Return a store with the records that a release writes, and the ticket of its move."""
+    written = json.loads(python_in(unpacked(release), "-c", Path(store_tables.__file__).read_text()))
+    store = MemoryStore()
+    for table, texts in written["tables"].items():
+        store.put(table, texts)
+    return store, written["ticket"]
+
+
+@having("volume")
+def test_a_volume_has_its_data_and_snapshots(release: Release, unpacked: Unpacked) -> None:
+    table = stored.Table("store", store_of(release, unpacked)[0])
+    entry = replace(store_tables.VOLUME, digest=stored.digest_of(b"now"))
+    assert table.entries() == {"web1.nvram": entry}
+    assert table.data("web1.nvram", entry) == b"now\0\0\0\0\0"
+    assert table.data("web1.nvram", entry, "monday") == b"before"
+
+
+@having("mirrored_volume")
+def test_a_mirrored_volume_knows_its_current_copy(release: Release, unpacked: Unpacked) -> None:
+    found = mirrored.Contents.from_texts(store_of(release, unpacked)[0].entries(mirrored.TABLE))
+    assert found.entries == {7: store_tables.MIRRORED}
+    assert (found.rooms, found.assigned) == ({("fast", "node1"): 4096}, {("fast", "web1"): ("node1", "node2")})
+
+
+@having("relocation")
+def test_a_move_between_clusters_goes_on(release: Release, unpacked: Unpacked) -> None:
+    store, ticket = store_of(release, unpacked)
+    assert custody.read(store, custody.IN + "web1") == from_ticket(ticket, target=False) == store_tables.MOVE
 
 
 def contains(whole: Any, part: Any) -> bool:

@@ -10,7 +10,6 @@ from typing import Any
 import yaml
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import check_name
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import with_new_names
 
 from cairn.errors import Missing, Refused
 from cairn.models import Problem, Question, Verb
@@ -129,10 +128,6 @@ class Catalogue:
 
     def answers(self, verb: str, given: dict[str, Any]) -> dict[str, Any]:
         """Return the playbook's variables for the answers. Raise Refused with a problem for each wrong one."""
-        try:
-            given = with_new_names(given)
-        except ResourceError as error:
-            raise Refused(str(error)) from None
         questions = {question.name: question for question in self.verb(verb).questions}
         problems = [
             Problem(text=f"{name} is not a question of {verb}; remove it.", field=name)

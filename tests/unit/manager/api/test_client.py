@@ -6,7 +6,6 @@ from collections.abc import Iterator
 from contextlib import closing
 from threading import Thread
 
-import httpx
 import pytest
 from cairn.client import Cairn
 from cairn.errors import Conflict, Forbidden, Missing, NotLoggedIn, Refused
@@ -77,13 +76,3 @@ def test_logins(cairn: Cairn, server: Server) -> None:
         auditor.revoke(login.id)
         with pytest.raises(NotLoggedIn):
             auditor.me()
-
-
-def test_power_works_with_a_manager_of_1_0_0(cairn: Cairn) -> None:
-    def without_the_route(request: httpx.Request) -> None:
-        request.url = httpx.URL(str(request.url).replace("/v1/power", "/v1/unknown"))
-
-    cairn.http.event_hooks["request"].append(without_the_route)
-    for state, edits in (("stopped", True), ("stopped", False), ("running", True), ("restarted", False)):
-        [run] = cairn.power(["mail1"], state)
-        assert (cairn.wait(run).state, bool(run.change)) == ("done", edits)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.cairn.hci.plugins.filter.maintenance import upgrade_order
+from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.cluster import upgrade_order
 
 # The letters of the nodes: a is a remote node, b a member without a monitor.
 NODES = {name: {"ceph": {"mon_store": name in "xyz"}, "ha": {"remote": name == "a"}} for name in "abxyz"}

@@ -57,8 +57,8 @@ def test_the_status_shows_security_groups_under_their_old_name() -> None:
 
 
 def test_no_template_reads_only_one_of_the_names() -> None:
-    """It must use the plan, or a lookup that knows both: cairn.hci.renamed, or cairn.hci.checked."""
-    direct = re.compile(rf"(?<!renamed', ')\b({'|'.join([*RENAMED, *RENAMED.values()])})\b")
+    """It must use the plan, or the lookup cairn.hci.checked, which knows both."""
+    direct = re.compile(rf"\b({'|'.join([*RENAMED, *RENAMED.values()])})\b")
     templates = re.compile(r"\{[{%].*?[%}]\}|(?:when|that): [^\n]*", re.DOTALL)
     files = [path for kind in ("playbooks/**/*.yml", "roles/**/*.yml", "roles/**/*.j2") for path in ROOT.glob(kind)]
     assert [path for path in files if direct.search(" ".join(templates.findall(path.read_text())))] == []

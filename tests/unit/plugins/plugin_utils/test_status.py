@@ -8,13 +8,15 @@ from collections.abc import Iterable
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.filter.status import cluster_problems, status_table, waiting_updates
+from ansible_collections.cairn.hci.plugins.filter.status import status_table
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import health as ceph_health
 from ansible_collections.cairn.hci.plugins.module_utils.health.ceph import ceph_problems
+from ansible_collections.cairn.hci.plugins.module_utils.health.cluster import differences
 from ansible_collections.cairn.hci.plugins.module_utils.health.nodes import certificate_problems
 from ansible_collections.cairn.hci.plugins.module_utils.health.vms import vm_problems
 from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports.overview import update_problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.reports.status import status
 
 GIB = 1024**3
@@ -174,13 +176,13 @@ def test_only_a_drained_node_has_flags(drained: bool, checks: list[str], count: 
     found = ceph(health="HEALTH_WARN", checks=checks, healthy=len(checks) == 1)
     plan = PLAN | {"expected_checks": absent}
     nodes = {"node1": {"online": True, "standby": drained}}
-    assert len(cluster_problems(plan, found, {}, {"nodes": nodes})) == count
+    assert len(texts(differences(plan, found, {}, {"nodes": nodes}))) == count
 
 
 def test_a_node_that_was_lost_while_it_was_drained() -> None:
     found = ceph(health="HEALTH_WARN", checks=["OSD_FLAGS: 1 OSDs have flags set"], healthy=True)
     plan = PLAN | {"absent": {"node4": {}}, "expected_checks": ["MON_DOWN"]}
-    problems = cluster_problems(plan, found, {}, {"nodes": {"node4": {"online": False, "standby": True}}})
+    problems = texts(differences(plan, found, {}, {"nodes": {"node4": {"online": False, "standby": True}}}))
     assert "remove_node.yml -e node=node4" in problems[-1]
 
 
@@ -330,7 +332,7 @@ def test_certificates_that_end_soon() -> None:
 
 def update_warnings(updates: dict[str, Any], rolling: bool) -> list[str]:
     hosts = {name: {"ansible_facts": {"cairn_node": {"updates": due}}} for name, due in updates.items()}
-    return waiting_updates({"nodes": list(updates), "storage_vms": [], "ha": {} if rolling else None}, hosts)
+    return texts(update_problems({"nodes": list(updates), "storage_vms": [], "ha": {} if rolling else None}, hosts))
 
 
 def test_updates_that_wait() -> None:
