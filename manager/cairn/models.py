@@ -1186,7 +1186,7 @@ class ClusterOverview(BaseModel):
     @property
     def level(self) -> Level | None:
         """How urgently it needs somebody."""
-        levels = {one.level for one in self.summary.problems if not one.acknowledged} if self.summary else set()
+        levels = {one.level for one in self.summary.problems} if self.summary else set()
         if Level.ERROR in levels or self.reach == Reach.UNREACHABLE:
             return Level.ERROR
         return Level.WARNING if levels or self.reach != Reach.ANSWERS else None

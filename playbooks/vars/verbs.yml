@@ -222,7 +222,7 @@ verbs:
     help: They are shut down together, and start here while their disks are copied. The old VMs stay as they are, and off.
     page: vms/vmware
     role: change
-    done: "VMs imported from {source}"
+    done: "VMs: imported from {source}"
     questions:
       - *vmware
       - *vmware_password
@@ -382,7 +382,7 @@ verbs:
     help: Ends maintenance. The node's VMs move back.
     page: maintenance/drain
     about: node
-    done: "{node}: back in service"
+    done: "{node}: returned to service"
     questions:
       - {name: node, title: Node, type: node, required: true}
       - {name: undrain_timeout, title: Seconds to wait for the VMs to move, type: integer, default: 3600, advanced: true}
@@ -423,7 +423,7 @@ verbs:
     needs: vms
     help: Switches on the nodes that are off to save power. They stay on until their hours begin again.
     page: maintenance/sleep
-    done: "All nodes: awake"
+    done: "All nodes: woken"
 
   - name: rolling_update
     title: Update all nodes, one at a time
@@ -654,7 +654,7 @@ verbs:
     help: Makes the cluster match the inventory. A check predicts all changes.
     page: setup/install
     role: change
-    done: "Cluster: as declared"
+    done: "Cluster: inventory applied"
     questions:
       - name: preflight_all_roles
         title: Run all roles

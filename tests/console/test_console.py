@@ -249,7 +249,7 @@ def test_vms_of_vcenter_are_checked_and_imported_with_one_password(console: Cons
         console.fill(field, text)
     console.press("Check", "#fields")
     console.press("Shut down and import", "#outcome")
-    console.see(".drawer", "VMs imported from")
+    console.see(".drawer", "imported from")
 
 
 def test_an_upload_becomes_an_image(console: Console, tmp_path: Path) -> None:

@@ -15,6 +15,7 @@ from cairn.cli.show import err, outcome, say, steps
 from cairn.client import Cairn
 from cairn.errors import Refused
 from cairn.models import UNDER_WAY, Change, ChangeState, Run, RunState
+from cairn.tenses import title_now
 
 
 def follow(cairn: Cairn, run: Run, *, wait: bool = True, cancels: bool = False) -> Run:
@@ -39,7 +40,7 @@ def watch(cairn: Cairn, run: Run) -> Run:
                 said = now.waits
                 say(f"Waits for {said}. 'cairn runs cancel {now.id}' cancels it.", "yellow")
             if err.is_terminal:
-                live.update(steps(now.steps) if now.steps else Text(f"{now.title}: {outcome(now)}"), refresh=True)
+                live.update(steps(now.steps) if now.steps else Text(f"{title_now(now)}: {outcome(now)}"), refresh=True)
     if run.state in UNDER_WAY and now.state == RunState.CANCELED:
         advise(now)
     return now

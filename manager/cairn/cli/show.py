@@ -47,6 +47,7 @@ from cairn.models import (
     VmDetails,
     VmState,
 )
+from cairn.tenses import title_now
 
 out = Console(highlight=False, soft_wrap=True)
 err = Console(highlight=False, soft_wrap=True, stderr=True)
@@ -277,7 +278,7 @@ def run(found: Run) -> Group:
     took = f" in {words.duration(seconds)}" if seconds else ""
     parts: list[RenderableType] = [steps(found.steps)] if found.steps else []
     parts += [Text(found.table)] if found.table and not found.change else []
-    return Group(*parts, problems(found.problems), Text(f"{found.title}: {outcome(found)}{took}. Run {found.id}"))
+    return Group(*parts, problems(found.problems), Text(f"{title_now(found)}: {outcome(found)}{took}. Run {found.id}"))
 
 
 class Answer(Run):
@@ -295,7 +296,7 @@ def history(kind: str, found: Iterable[Change | Run]) -> Table:
     rows = []
     for each in found:
         at, state = (each.at, str(each.state)) if isinstance(each, Change) else (each.queued, outcome(each))
-        rows.append((each.id, moment(at), each.author, each.title, state))
+        rows.append((each.id, moment(at), each.author, title_now(each), state))
     return table(f"ID,When,Who,{kind},State", rows)
 
 
@@ -304,7 +305,7 @@ def change(found: Change) -> Group:
     colors = {"+": "green", "-": "red", "@": "dim"}
     diff = [Text(line, colors.get(line[:1], "")) for line in found.diff.splitlines()]
     effects = [Text(effect.text, "yellow" if effect.warning else "") for effect in found.effects]
-    return Group(Text(f"{found.title} ({found.state})", "bold"), *diff, Text(), *effects, problems(found.problems))
+    return Group(Text(f"{title_now(found)} ({found.state})", "bold"), *diff, Text(), *effects, problems(found.problems))
 
 
 def _tokens(found: list[Token]) -> Table:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from typing import Any
 
 from cairn.errors import Missing, Refused
@@ -12,7 +12,7 @@ from cairn.server.cluster.picture.unused import is_declared
 from cairn.server.guests.images import is_current
 from cairn.server.manager import Manager
 from cairn.server.runs.catalogue import words
-from cairn.words import names
+from cairn.words import are, names
 
 
 def check_nodes(parts: Manager, verb: Verb, answers: dict[str, Any]) -> None:
@@ -60,9 +60,18 @@ def check_pools(parts: Manager, verb: Verb, answers: dict[str, Any]) -> None:
 
 
 def check_vms(parts: Manager, user: User, verb: Verb, answers: dict[str, Any]) -> None:
-    """Refuse a VM that nobody knows, and a new snapshot that is there already. Programs may repeat themselves."""
-    if problems := [*_unknown(parts, user, verb, answers), *_taken(parts, verb, answers)]:
+    """Refuse a VM that nobody knows, and a snapshot or a place that it has already. Programs may repeat themselves."""
+    problems = [*_unknown(parts, user, verb, answers), *_taken(parts, verb, answers)]
+    if (node := present_node(parts, verb, answers.get("vms", []))) and node == answers.get("to"):
+        problems.append(Problem(text=f"{are(answers['vms'])} on {node} already; choose another node.", field="to"))
+    if problems:
         raise Refused(*problems)
+
+
+def present_node(parts: Manager, verb: Verb, vms: Collection[str]) -> str:
+    """Return the node that a migration can't lead to, because it has all of these VMs."""
+    nodes = {vm.node for vm in parts.cluster.state().vms if vm.name in vms} if verb.name == "migrate" else set()
+    return nodes.pop() if len(nodes) == 1 else ""
 
 
 def _named(verb: Verb, answers: dict[str, Any]) -> list[tuple[str, str]]:

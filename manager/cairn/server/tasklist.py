@@ -14,6 +14,7 @@ from cairn.models import UNDER_WAY, Run, RunState, Step, Task, User
 from cairn.server.access.scope import claim_for, run_for
 from cairn.server.manager import Manager
 from cairn.server.runs.past import KEPT
+from cairn.tenses import title_now
 from cairn.words import names
 
 NOBODY = "cluster"  # the author of a claim that names none
@@ -54,7 +55,8 @@ def of_run(run: Run) -> Task:
     waits = run.waits if run.state in UNDER_WAY else ""
     state = RunState.QUEUED if waits else run.state
     return Task(
-        **{name: getattr(run, name) for name in ("title", "author", "about", "queued", "started", "ended", "change")},
+        **{name: getattr(run, name) for name in ("author", "about", "queued", "started", "ended", "change")},
+        title=title_now(run),
         state=state,
         waits=waits,
         step=_doing(run.steps[-1]) if run.steps and state == RunState.RUNNING else "",

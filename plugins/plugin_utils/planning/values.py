@@ -9,11 +9,12 @@ Private to the collection.
 from __future__ import annotations
 
 import re
+from collections import defaultdict
 from collections.abc import Iterator
 
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import flavours
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import flavours, new_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import NAME_IT, Inventory, Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
@@ -46,18 +47,27 @@ def check(inventory: Inventory, problems: Problems, bad: set[str]) -> None:
             problems.warn(vm.name, "ansible_host has a user, so the VM doesn't get this address; use ansible_user.")
     for node in inventory.nodes.values():
         _check_keys(node.name, "base_ssh_keys", node.get("base_ssh_keys"), problems)
+    _check_vms(inventory, problems, bad)
+
+
+def _check_vms(inventory: Inventory, problems: Problems, bad: set[str]) -> None:
+    """Check the values of all VMs but those in `bad`."""
+    spellings = defaultdict[str, list[str]](list)
+    for name in inventory.nodes | inventory.vms:
+        spellings[name.lower()].append(name)
     for vm in inventory.present():
         if vm.name not in bad:
             problems.extend(vm.name, _check_vm(vm))
             flavours.check(vm.name, vm.vars, problems)
             _check_keys(vm.name, "vm_ssh_keys", vm.get("vm_ssh_keys"), problems)
-            for sentence in _check_first_boot(vm):
+            for sentence in (*_check_first_boot(vm), *new_vms.check_name(vm.name, spellings[vm.name.lower()])):
                 (problems.add if _is_new(vm, inventory) else problems.warn)(vm.name, sentence)
 
 
 def _check_first_boot(vm: Machine) -> Iterator[str]:
-    """Check what cloud-init sets up in a new VM."""
+    """Check what a new VM starts with, and what cloud-init sets up in it."""
     yield from cloud_init.check_user(vm)
+    yield from new_vms.check_memory(vm.get("vm_memory"))
     if ip.address(vm.name) and vm.get("vm_image") and "hostname" not in vm.get("vm_user_data"):
         yield f"a VM's name becomes its hostname, up to the first dot; {NAME_IT}"
 

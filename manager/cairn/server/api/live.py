@@ -149,7 +149,7 @@ def problems(parts: Parts, user: CurrentUser) -> list[Problem]:
 
 @router.put("/problems/{key}/acknowledged", status_code=204, response_model=None)
 def acknowledge(key: str, parts: Parts, user: CurrentUser) -> None:
-    """Say that somebody takes care of a problem. It no longer counts for the cluster's health."""
+    """Say that somebody takes care of a problem. It counts for the cluster's health until it is over."""
     check_role(parts.users, user, Role.OPERATE)
     parts.cluster.acknowledge(key, user.name)
 

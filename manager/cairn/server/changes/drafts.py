@@ -20,7 +20,7 @@ from cairn.server.inventory.history import Record, hosts_of
 from cairn.server.inventory.inventory import Draft
 from cairn.server.inventory.networks.edits import rebased, removal
 from cairn.server.inventory.revert import merge, opposite
-from cairn.server.inventory.words import image_effects, renaming_effects, title_of
+from cairn.server.inventory.words import coming_back, image_effects, renaming_effects, title_of
 
 if TYPE_CHECKING:
     from cairn.server.inventory.inventory import Inventory
@@ -170,7 +170,7 @@ class Drafts:
         trash = self.trash() if empty_disks else lost
         empty = [image for image in lost if image not in trash] or (lost if empty_disks else [])
         back = [image for image in lost if image not in empty]
-        title = _title(draft, [*there, *back]) + (EMPTY if empty else "")
+        title = coming_back(_title(draft, [*there, *back])) + (EMPTY if empty else "")
         new = self._record(draft, title, user, pushed=record.pushed)
         new.reverts, new.empty_disks, new.restores = record.id, empty_disks, back
         new.foretold += [*disks.reused(there), *disks.restored(new.restores), *disks.emptied(empty)]

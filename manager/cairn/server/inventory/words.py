@@ -27,6 +27,11 @@ def title_of(edits: Sequence[Edit], before: Declared, after: Declared, there: Se
     return "; ".join(f"{some(hosts)}: {what}" for what, hosts in found.items())
 
 
+def coming_back(title: str) -> str:
+    """Return the title of a change that takes a removal back. Its VMs are only new to the inventory."""
+    return title.replace(": new VM", ": brought back")
+
+
 def _describe(edit: Edit, before: Mapping[str, Any], after: Mapping[str, Any], kind: str, known: Sequence[str]) -> str:
     if edit.new or edit.replaced:
         return f"new {kind}" if edit.new else "new server"

@@ -16,6 +16,7 @@ from cairn.server.runs.folder import Folder
 from cairn.server.runs.order import sources
 from cairn.server.runs.shortcut import CALLS, NOT_RESTORED, Edited, Scope, Shortcut, lasting, scope_of, shared_things
 from cairn.server.runs.turns import Turn, operation_of
+from cairn.tenses import title_now
 
 if TYPE_CHECKING:
     import subprocess
@@ -82,13 +83,13 @@ class Active:
         """Return what it needs."""
         run = self.run
         if run.check:
-            return Turn(run.title)
+            return Turn(title_now(run))
         operation = operation_of(run.verb, run.answers.get("power", ""), edits_vms=self.edits_vms)
         makes, needs = self.things
         # A backup needs its VM on the nodes' list.
         makes |= {f"/listed/{vm}" for vm in self.listed}
         needs |= {f"/listed/{vm}" for vm in run.about if run.verb == "backup"}
-        return Turn(run.title, self.changes, operation, frozenset(run.about), makes, needs, not self.is_queued())
+        return Turn(title_now(run), self.changes, operation, frozenset(run.about), makes, needs, not self.is_queued())
 
     def shares(self, other: Active) -> bool:
         """Whether two runs name the same VM or node."""

@@ -18,6 +18,8 @@ from cairn.server.settings import Settings
 WORDS = {"true": True, "yes": True, "on": True, "1": True, "false": False, "no": False, "off": False, "0": False}
 # Names of inventory hosts. A pattern such as "all" or "node*" would mean more than one.
 NAME = re.compile(r"[A-Za-z0-9_]([A-Za-z0-9_.-]*[A-Za-z0-9_])?")
+# How a title says these choices.
+DEEDS = {"running": "started", "from_cd": "started from CD"}
 
 
 def words(value: Any) -> list[str]:
@@ -167,5 +169,5 @@ def _said(question: Question, answer: Any) -> str:
     if not is_given(answer):
         return question.instead
     if question.type == "choice":
-        return str(answer).replace("_", " ")
+        return DEEDS.get(answer, str(answer).replace("_", " "))
     return ", ".join(map(str, answer)) if isinstance(answer, list) else str(answer)

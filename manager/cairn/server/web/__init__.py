@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
-from urllib.parse import quote
+from urllib.parse import quote, urlsplit, urlunsplit
 
 from fastapi import APIRouter, FastAPI, Request
 from fastapi.responses import HTMLResponse, RedirectResponse, Response
@@ -32,7 +32,10 @@ def error_page(request: Request, error: Refused, problems: list[Problem]) -> Res
     """Answer a page's request that failed; who isn't logged in gets the login."""
     from_page = bool(request.headers.get("hx-request"))
     if isinstance(error, NotLoggedIn):
-        login = f"/login?to={quote(request.url.path if request.method == 'GET' else '/')}"
+        # What a page asks for by itself, and what a form sends, is no page to come back to.
+        is_page = request.method == "GET" and not from_page
+        page = urlsplit(str(request.url) if is_page else request.headers.get("referer", "/"))
+        login = f"/login?to={quote(urlunsplit(('', '', page.path, page.query, '')))}"
         return Response(headers={"HX-Redirect": login}) if from_page else RedirectResponse(login, 303)
     template = TEMPLATES.get_template("drawers/error.html" if from_page else "pages/error.html")
     answer = HTMLResponse(template.render(problems=problems), error.status)

@@ -118,9 +118,10 @@ def rates(title: str, load: Load, names: dict[str, str], unit: str, factor: floa
 def charts(load: Load, memory: int) -> list[Chart]:
     """Draw the load of a node or VM with so much memory."""
     cpu, used = load.values.get("cpu", []), load.values.get("memory", [])
+    top = memory or max(filter(None, used), default=1)  # Of a VM that is being created, the size isn't known yet.
     return [
         chart("CPU", {"": cpu}, 1, "100 %", lambda value: f"{percent(value)} %"),
-        chart("Memory", {"": used}, memory or 1, size(memory), lambda value: share(value, memory)),
+        chart("Memory", {"": used}, top, size(top), lambda value: share(value, memory) if memory else size(value)),
         rates("Disks", load, {"read": "read", "written": "written"}, "MB/s", 1e-6),
         rates("Network", load, {"received": "in", "sent": "out"}, "Mbit/s", 8e-6),
         *(

@@ -9,6 +9,7 @@ from urllib.parse import urlencode
 from cairn.models import UNDER_WAY, Change, ChangeState, Problem, Run, RunState
 from cairn.server.changes.effects import ADDRESSES
 from cairn.server.inventory.networks.kinds import VARIABLES
+from cairn.tenses import tensed, title_now
 from cairn.words import duration
 
 # What people read instead of the state's name, if that is not clear enough.
@@ -57,8 +58,10 @@ class Entry:
     def title(self) -> str:
         """The objects, and what happened to them."""
         if self.run and self.predicts:
-            return f"{self.run.title} (prediction)"
-        return self.change.title if self.change else self.run.title if self.run else ""
+            return f"{title_now(self.run)} (prediction)"
+        if self.change and not self.change.users:
+            return tensed(self.change.title, self.state)
+        return self.change.title if self.change else title_now(self.run) if self.run else ""
 
     @property
     def predicts(self) -> bool:

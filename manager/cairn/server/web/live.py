@@ -194,4 +194,5 @@ async def _render(news: News, view: View, address: str) -> str:
         known = PARTS.get(address.partition("/")[0])
         if isinstance(error, Missing) and known and known.minor:
             return ""
-        return view.render("refused.html", problems=await run_in_threadpool(view.refusal, error))
+        problems = await run_in_threadpool(view.refusal, error)
+        return view.render("refused.html", problems=problems, missing=isinstance(error, Missing))

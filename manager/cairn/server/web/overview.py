@@ -25,14 +25,14 @@ class Headline:
 
 
 def headline(state: State) -> Headline:
-    """Say how the cluster is."""
+    """Say how the cluster is. That somebody sees to a problem doesn't end it."""
     if not state.nodes:
         return Headline("No nodes yet.")
     away = [node.name for node in state.nodes if node.state == NodeState.DRAINED]
     asleep = [node.name for node in state.nodes if node.state == NodeState.ASLEEP]
-    first = next((problem for problem in state.problems if not problem.acknowledged), None)
+    first = next(iter(state.problems), None)
     text = "Everything runs, and would go on without any one node."
-    if first and first.key == RESERVE:
+    if first and first.key == RESERVE and len(state.problems) == 1:
         text = f"Everything runs, but {first.text[0].lower()}{first.text[1:]}"
     elif first:
         text = first.text

@@ -63,7 +63,7 @@ def test_empty_disks_must_be_chosen(changes, runs):
         changes.apply(back.id, OPS1)
     runs.verdict = (RunState.DONE, "")
     empty = changes.revert(back.reverts, OPS1, empty_disks=True)
-    assert (empty.title, empty.effects[0].warning) == ("web1: new VM, with empty disks", True)
+    assert (empty.title, empty.effects[0].warning) == ("web1: brought back, with empty disks", True)
     assert restored(runs, changes.apply(empty.id, OPS1).id) == []
 
 

@@ -130,7 +130,7 @@ def test_what_is_under_way_is_listed_however_much_has_ended_since(site: Site, mo
     site.cluster.claimed = [claim({"web1": "migration"}, "ops1"), claim({"db1": "snapshot"}, "ops1")]
     assert [(one.title, one.state) for one in tasks(admin, limit=1)] == [
         ("web1: migration", "running"),
-        ("node1: drained for maintenance", "running"),
+        ("node1: being drained for maintenance", "running"),
         ("db1: snapshot", "done"),
     ]
     assert [one.title for one in tasks(admin, vm="web1")] == ["web1: migration"]
@@ -243,7 +243,7 @@ def test_a_vm_shows_the_task_that_runs_before_one_that_waits(site: Site, monkeyp
     running(site, monkeypatch, "migrate")
     waiting_change(site, monkeypatch, RunState.QUEUED, MIGRATION)
     said = text(site.user("ops1"), "/parts/vm/web1")
-    assert ("Moved to another node, step 1" in said, "waits" in said) == (True, False)
+    assert ("Being moved to another node, step 1" in said, "waits" in said) == (True, False)
 
 
 @pytest.mark.parametrize(

@@ -77,11 +77,9 @@ KNOWN = LOST.model_copy(update={"acknowledged": "ops1"})
         ([], True, "Everything runs. node2 is drained."),
         ([RESERVE], False, "Everything runs, but losing node1 would leave 2 VMs off."),
         ([LOST, RESERVE], False, "node1 is lost."),
-        (
-            [KNOWN],
-            False,
-            "Everything runs, and would go on without any one node.",
-        ),
+        ([KNOWN], False, "node1 is lost."),
+        ([KNOWN, RESERVE], False, "node1 is lost."),
+        ([RESERVE, KNOWN], False, RESERVE.text),
     ],
 )
 def test_the_first_sentence(problems: list[Problem], drained: bool, sentence: str) -> None:

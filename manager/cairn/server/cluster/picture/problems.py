@@ -166,6 +166,6 @@ def _reserve(known: Known, state: State, losses: Sequence[Loss]) -> Iterator[Fou
 
 
 def health(found: Sequence[Problem]) -> int:
-    """Return the cluster's health in percent. Problems that somebody takes care of don't count."""
+    """Return the cluster's health in percent."""
     costs = {Level.ERROR: 30, Level.WARNING: 10}
-    return max(100 - sum(costs[problem.level] for problem in found if not problem.acknowledged), 0)
+    return max(100 - sum(costs[problem.level] for problem in found), 0)

@@ -77,7 +77,7 @@ def _objection(declared: Declared, old: str, new: str) -> str:
         return f"{old} is mirrored, and the second cluster would run it under that name; end the mirroring first."
     if new.endswith((".", "-")):
         return f"{new!r} is not a name for a VM; end it with a letter or digit."
-    return objection(Edit(host=new, new=True), declared)
+    return objection(Edit(host=new, new=True), declared, old)
 
 
 def _host_vars(declared: Declared, old: str, new: str) -> dict[str, str]:

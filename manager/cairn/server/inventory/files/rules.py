@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import new_vms
+
 from cairn.errors import Missing
 from cairn.models import Edit, Problem
 from cairn.server.inventory.declared import SHARED, Declared
@@ -18,7 +20,7 @@ REACHED = {
 }
 
 
-def objection(edit: Edit, declared: Declared) -> str:
+def objection(edit: Edit, declared: Declared, renamed: str = "") -> str:
     """Return why an edit can't be about its host, if so. Raise Missing if there is no such host."""
     host = edit.host
     if edit.replaced and (host not in declared.nodes or edit.remove):
@@ -31,6 +33,8 @@ def objection(edit: Edit, declared: Declared) -> str:
         return f"{host!r} is not a name for a host; use up to 250 letters, digits, dots, hyphens and underscores."
     if host in declared.order or host in declared.groups or host in declared.layout.hosts:
         return f"The inventory has {host} already; choose another name."
+    if why := next(new_vms.check_name(host, {*declared.order} - {renamed}), ""):
+        return f"{host}: {why}"
     return "" if edit.group in declared.groups else f"The inventory has no group {edit.group}; choose another one."
 
 
@@ -48,7 +52,13 @@ def check(edit: Edit, declared: Declared) -> list[Problem]:
             end = "" if name in declared.specs else hint(name, settings_of(declared, node=node))
             text = f"{host}: {name} is not a setting of a {'node' if node else 'VM'}{end or '.'}"
             problems.append(Problem(text=text, about=host, field=name))
-    return problems
+    return problems + _too_little(edit)
+
+
+def _too_little(edit: Edit) -> list[Problem]:
+    """Return that no system starts with the memory. Preflight only refuses that for a VM that doesn't exist."""
+    texts = new_vms.check_memory(edit.settings.get("vm_memory"))
+    return [Problem(text=f"{edit.host}: {text}", about=edit.host, field="vm_memory") for text in texts]
 
 
 def settings_of(declared: Declared, *, node: bool) -> list[str]:
@@ -67,6 +77,7 @@ def check_group(edit: Edit, declared: Declared) -> Iterator[Problem]:
     if edit.host not in declared.groups or edit.new or edit.remove or edit.replaced:
         yield Problem(text=f"The inventory has no group {edit.host}.", about=edit.host)
         return
+    yield from _too_little(edit)
     hosts = set(declared.groups[edit.host])
     for name in edit.settings:
         there = hosts & (declared.vms if name.startswith("vm_") else declared.nodes).keys()

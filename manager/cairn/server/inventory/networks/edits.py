@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from ipaddress import IPv4Network, IPv6Network, ip_network
+from itertools import product
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import LONGEST_NAME
 
 from cairn.errors import Refused
-from cairn.models import Edit, NetworkEdit, NetworkPart, Problem
+from cairn.models import Edit, NetworkEdit, NetworkKind, NetworkPart, Problem
 from cairn.server.inventory.declared import Declared
 from cairn.server.inventory.inventory import Inventory
 from cairn.server.inventory.networks.kinds import ABSENT, KINDS, VARIABLES, Kind
@@ -108,6 +111,8 @@ def _objections(declared: Declared, kind: Kind, wish: NetworkEdit) -> Iterator[P
     for key in (key for key in wish.options if key not in kind.options):
         remedy = hint(key, kind.options) or f"; there are {names(list(kind.options), len(kind.options))}."
         yield Problem(text=f"{key} is not an option of this {kind.title}{remedy}", about=wish.name, field=key)
+    if wish.kind == NetworkKind.ISOLATED:
+        yield from _taken_ranges(declared, _value(declared, kind, "cidr", wish.options.get("cidr")))
     if wish.new:
         if why := _why_not(declared, kind, wish.name):
             yield Problem(text=why, field="name")
@@ -115,6 +120,21 @@ def _objections(declared: Declared, kind: Kind, wish: NetworkEdit) -> Iterator[P
     part = part_of(declared, kind, wish.name)
     if wish.remove and (why := _in_use(part)):
         yield Problem(text=why, about=wish.name)
+
+
+def _taken_ranges(declared: Declared, wanted: Any) -> Iterator[Problem]:
+    """Yield the networks of the site whose addresses an isolated network would have, too."""
+    for name, options in declared.networks.items():
+        for theirs, ours in product(_ranges(options.get("cidr")), _ranges(wanted)) if not options["isolated"] else ():
+            if theirs.overlaps(ours):
+                yield Problem(text=f"{ours} overlaps {theirs} of {name}; choose another range.", field="cidr")
+
+
+def _ranges(value: Any) -> Iterator[IPv4Network | IPv6Network]:
+    """Yield the ranges in a value. Preflight reports what is none."""
+    for text in value if isinstance(value, list) else [value]:
+        with suppress(ValueError):
+            yield ip_network(str(text), strict=False)
 
 
 def _in_use(part: NetworkPart) -> str:

@@ -42,14 +42,19 @@ def alarms(view: View) -> dict[str, Any]:
 def health(view: View) -> dict[str, Any]:
     """Say how the cluster is, and what else is wrong."""
     headline = overview.headline(view.state)
-    return {"headline": headline, "problems": [one for one in view.state.problems if one != headline.problem]}
+    places = {vm.name: f"/vms/{vm.name}" for vm in view.state.vms}
+    return {
+        "headline": headline,
+        "problems": [one for one in view.state.problems if one != headline.problem],
+        "places": places | {node.name: f"/nodes/{node.name}" for node in view.state.nodes},
+    }
 
 
 @router.post("/problems/{key:path}/acknowledge", status_code=204, response_model=None)
-def acknowledge(view: Look, key: str) -> None:
-    """Note that the user takes care of a problem."""
+def acknowledge(view: Look, key: str, undo: bool = False) -> None:
+    """Note that the user takes care of a problem, or that nobody does any more."""
     view.check(Role.OPERATE)
-    view.parts.cluster.acknowledge(key, view.user.name)
+    view.parts.cluster.acknowledge(key, "" if undo else view.user.name)
 
 
 def losses(view: View) -> list[Loss]:

@@ -62,7 +62,8 @@ def days(saved: Saved, clock: Clock) -> list[Day]:
 
 def summary(saved: Saved, clock: Clock) -> str:
     """Say what the row doesn't show."""
-    parts = [f"A backup is being made, {percent(saved.running)} % done."] if saved.running is not None else []
+    parts = [] if saved.backups else ["No backups yet." if saved.snapshots else "No backups and no snapshots yet."]
+    parts += [f"A backup is being made, {percent(saved.running)} % done."] if saved.running is not None else []
     if saved.backups:
         last = saved.backups[-1]
         parts.append(f"A bar is a backup. The last one: {clock.moment(last.at)}, {size(last.new)} new.")

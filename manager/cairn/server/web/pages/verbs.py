@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any
 
 from fastapi import APIRouter
@@ -10,7 +11,7 @@ from fastapi.responses import RedirectResponse, Response
 from cairn.errors import Refused
 from cairn.models import Problem, Question, Verb
 from cairn.server.access import check_run, verbs_for
-from cairn.server.references import check_image, check_nodes, check_pools, check_vms
+from cairn.server.references import check_image, check_nodes, check_pools, check_vms, present_node
 from cairn.server.runs.catalogue import words
 from cairn.server.web.fields import Field
 from cairn.server.web.pages.drawer import drawer
@@ -105,6 +106,8 @@ def _mistakes(view: View, verb: Verb, given: dict[str, str]) -> Response:
 def _form(view: View, verb: Verb, given: dict[str, Any], problems: list[Problem]) -> Response:
     about = words([given.get(question.name, "") for question in verb.questions if question.type in ("vm", "vms")])
     fields = {question.name: question_field(view, question, *about[:1]) for question in verb.questions}
+    if node := present_node(view.parts, verb, about):
+        fields["to"] = replace(fields["to"], choices=[one for one in fields["to"].choices if one != node])
     context = {
         "verb": verb,
         "first": [fields[question.name] for question in verb.questions if not question.advanced],

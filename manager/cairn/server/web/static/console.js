@@ -68,17 +68,29 @@ function replace([address, html]) {
     if (fresh.innerHTML === part.innerHTML) continue;
     const focus = $$(STEPS, part).indexOf(document.activeElement);
     const open = $$("details", part).map((each) => each.open);
-    const ticked = $$(".selection [name=vms]:checked", part).map((each) => each.value);
     part.innerHTML = html;
-    $$(".selection [name=vms]", part).forEach((each) => { each.checked = ticked.includes(each.value); });
-    $$(".selection", part).forEach(count);
+    tickAgain();
     $$("details", part).forEach((each, place) => { each.open ||= open[place]; });
     if (focus >= 0) $$(STEPS, part)[focus]?.focus({ preventScroll: true });
     htmx.process(part);
   }
+  moveOn();
 }
 
-// The VMs that are ticked in a list.
+// The page of what was renamed or removed gives way to another one, once no drawer lies over it.
+function moveOn() {
+  const part = $("[data-instead]:has([data-missing])");
+  if (part && !$("#drawer").childElementCount) location.replace($("[data-missing] a", part)?.href ?? prefix + part.dataset.instead);
+}
+
+// The VMs that are ticked in a list. One that the filter hides keeps its tick, but the buttons leave it out.
+const ticks = new Set();
+
+function tickAgain() {
+  $$(".selection [name=vms]").forEach((each) => { each.checked = ticks.has(each.value); });
+  $$(".selection").forEach(count);
+}
+
 function count(form) {
   const all = $("[data-all]", form), boxes = $$("[name=vms]", form), ticked = boxes.filter((each) => each.checked).length;
   if (!all) return;
@@ -91,8 +103,12 @@ document.addEventListener("change", ({ target }) => {
   const form = target.closest(".selection");
   if (!form) return;
   if (target.matches("[data-all]")) $$("[name=vms]", form).forEach((each) => { each.checked = target.checked; });
+  $$("[name=vms]", form).forEach((each) => (each.checked ? ticks.add(each.value) : ticks.delete(each.value)));
   count(form);
 });
+// After Back, the browser ticks the boxes again.
+addEventListener("load", () => $$(".selection [name=vms]:checked").forEach((each) => ticks.add(each.value)));
+document.addEventListener("htmx:afterSwap", tickAgain);
 
 // A menu closes when something is chosen, at a click elsewhere, and with Escape.
 const shut = (keep) => $$(".menu[open]").forEach((menu) => { menu.open = menu === keep; });
@@ -128,6 +144,7 @@ addEventListener("popstate", () => {
   if (!$("#drawer").childElementCount) return location.reload();
   $("#drawer").replaceChildren();
   $$(".switch, header.bar, main").forEach((each) => { each.inert = false; });
+  moveOn();
   follow();
 });
 
