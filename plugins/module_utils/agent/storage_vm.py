@@ -9,11 +9,12 @@ import argparse
 import os
 import select
 import time
+from contextlib import suppress
 from pathlib import Path
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.agent.systemd import notify
-from ansible_collections.cairn.hci.plugins.module_utils.agent.vm import wake
+from ansible_collections.cairn.hci.plugins.module_utils.agent.vm import revive, wake
 from ansible_collections.cairn.hci.plugins.module_utils.basics import libvirt, say
 
 # Seconds to wait at boot for the bridges and disk controllers.
@@ -21,10 +22,11 @@ PATIENCE = 60
 # Seconds until a guest is asked again to shut down, because it ignores that while it boots.
 AGAIN = 10
 DEVICES = Path("/sys/bus/pci/devices")
-# Where libvirt writes the PID of each guest.
+# Where libvirt writes the PID and the status of each guest.
 PROCESSES = Path("/run/libvirt/qemu")
 # The same as for OSDs on nodes: rather lose one guest than what all guests need.
 OOM_SCORE_ADJUST = "-900"
+MONITOR_SECONDS = 5
 
 
 def start(connection: libvirt.virConnect, name: str) -> bool:
@@ -61,7 +63,7 @@ def drop_dead_devices(domain: libvirt.virDomain) -> bool:
 
 
 def watch(name: str) -> None:
-    """Notify systemd that the storage VM runs, and wait until it ends."""
+    """Notify systemd that the storage VM runs, and wait until it ends. One with an internal error is ended."""
     process = int((PROCESSES / f"{name}.pid").read_text())
     handle = os.pidfd_open(process)
     try:
@@ -70,7 +72,10 @@ def watch(name: str) -> None:
         say(f"{name} isn't protected when memory runs out: {error}")
     notify("READY=1")
     # Readable when the process ends (pidfd_open(2)), even if libvirt restarts in the meantime.
-    select.select([handle], [], [])
+    while not select.select([handle], [], [], MONITOR_SECONDS)[0]:
+        with suppress(OSError):
+            if b"<domstatus state='paused' reason='unknown'" in (PROCESSES / f"{name}.xml").read_bytes():
+                revive(name, process)
     os.close(handle)
     say(f"{name} has ended")
 

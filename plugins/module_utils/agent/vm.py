@@ -13,6 +13,7 @@ import importlib
 import json
 import math
 import os
+import re
 import signal
 import threading
 import time
@@ -53,6 +54,10 @@ MIRROR, OVN = Path("/etc/cairn/mirror.json"), Path("/etc/default/ovn-nbctl")
 ARRIVING = "urn:cairn:migration"
 # The store's table of moves between clusters, and the stages in which one is over (operations/custody.py).
 RELOCATIONS, SETTLED = "cairn.relocations", ("kept", "arrived")
+# How QEMU refuses to resume a guest after an error of KVM, or of a PCI device (qmp_cont).
+NEEDS_RESET = "Resetting the Virtual Machine is required"
+# What comes before the reason in a line of QEMU: the time, the program, and the option that it was reading.
+BEFORE_REASON = re.compile(r"^.*?\b(?:qemu-system-\w+|kvm): (?:-(?P<option>[\w-]+) (?:\{.*?\}|\S+): )?")
 
 
 T = TypeVar("T")
@@ -358,24 +363,51 @@ def resume(name: str, pid: int) -> int:
     return try_with(name, go_on)
 
 
+def revive(name: str, pid: int) -> int:
+    """Resume a guest that QEMU has paused without saying why. If only a restart helps, end it and fail."""
+    refusals: list[str] = []
+
+    def go_on(domain: libvirt.virDomain) -> None:
+        if domain.state() == [libvirt.VIR_DOMAIN_PAUSED, libvirt.VIR_DOMAIN_PAUSED_UNKNOWN] and not is_copy(domain):
+            try:
+                domain.resume()
+            except libvirt.libvirtError as error:
+                refusals.append(str(error))
+                raise
+
+    try_with(name, go_on)
+    if not any(NEEDS_RESET in refusal for refusal in refusals):
+        return SUCCESS
+    end(name, pid)
+    say(f"ocf-exit-reason:QEMU stopped it with an internal error; see /var/log/libvirt/qemu/{name}.log", problem=True)
+    return FAILURE
+
+
+def exit_reason(error: str) -> str:
+    """Return the part of an error that says why. Pacemaker keeps one line, and only its first 128 characters."""
+    lines = [line for line in error.splitlines() if BEFORE_REASON.match(line) and ": warning: " not in line]
+    if not lines:
+        return " ".join(error.split())
+    return BEFORE_REASON.sub(lambda found: f"QEMU's {found['option']}: " if found["option"] else "QEMU: ", lines[-1])
+
+
 def main() -> int:
     """Entry point."""
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("action", choices=("start", "stop", "end", "migrate", "arrived", "resume", "wake", "unmark"))
+    with_pid = {"stop": stop, "end": end, "resume": resume, "revive": revive}
+    parser.add_argument("action", choices=("start", "migrate", "arrived", "wake", "unmark", *with_pid))
     parser.add_argument("name")
     parser.add_argument("argument", nargs="?", default="", help="migrate: the target node; others: the guest's PID")
     options = parser.parse_args()
     libvirt.registerErrorHandler(lambda _context, _error: None, None)
     try:
-        if options.action in ("stop", "end", "resume"):
-            return {"stop": stop, "end": end, "resume": resume}[options.action](
-                options.name, int(options.argument or 0)
-            )
+        if options.action in with_pid:
+            return with_pid[options.action](options.name, int(options.argument or 0))
         if options.action in ("wake", "unmark"):
             return try_with(options.name, {"wake": wake, "unmark": unmark}[options.action])
         if options.action == "migrate":
             return migrate(options.name, options.argument)
         return {"start": start, "arrived": arrived}[options.action](options.name)
     except (Failure, libvirt.libvirtError, OSError) as error:
-        say(f"ocf-exit-reason:{error}", problem=True)
+        say(f"{error}\nocf-exit-reason:{exit_reason(str(error))}", problem=True)
         return SUCCESS if options.action == "resume" else FAILURE

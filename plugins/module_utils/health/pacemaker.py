@@ -12,6 +12,7 @@ from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 
 from ansible_collections.cairn.hci.plugins.module_utils.health.codes import problem
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import BMC, SERVICE, resource_id, vm_of
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.progress import runs
 from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
@@ -154,7 +155,7 @@ def resource_problems(ha: Object, vms: Mapping[str, Object]) -> Iterator[Problem
         now = ha["resources"].get(resource_id(name))
         if now is None:
             yield problem("resource", f"Pacemaker has no resource for {name}; run site.yml.", name)
-        elif vm["power"] != "stopped" and now["role"] != "Started":
-            yield not_started(name, now["role"], ha["failures"])
+        elif vm["power"] != "stopped" and not runs(now):
+            yield not_started(name, "FAILED" if now.get("failed") else now["role"], ha["failures"])
         elif outside := sorted(set(now["nodes"]) - set(vm["nodes"])):
             yield problem("misplaced", f"{name} is on {', '.join(outside)}, where it may not run.", name)

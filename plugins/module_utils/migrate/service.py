@@ -14,6 +14,7 @@ import json
 import os
 import time
 from contextlib import closing, suppress
+from functools import partial
 from pathlib import Path
 from xml.etree import ElementTree as ET
 
@@ -28,6 +29,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.migrate.transfer import 
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.turns import View
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, cli, moves, ownership, underway
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import DRAINING
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.failed_starts import forget_outdated
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 SETTINGS = Path("/usr/local/lib/cairn/migration.json")
@@ -138,12 +140,12 @@ class Service:
         """Work until there is newer code, and nothing to lose. systemd then starts that."""
         seen, due = self.events(), 0.0
         releasing, released = in_background(release_guests), time.monotonic()
-        sweeping = in_background(disks.sweep)
+        chores = {chore: in_background(chore) for chore in (disks.sweep, partial(forget_outdated, self.mover.node))}
         while self.busy or library.is_current():
             begin, events = time.monotonic(), self.events()
             if begin > released + CALM and not releasing.is_alive():
                 releasing, released = in_background(release_guests), begin
-                sweeping = sweeping if sweeping.is_alive() else in_background(disks.sweep)
+                chores |= {chore: in_background(chore) for chore, thread in chores.items() if not thread.is_alive()}
             if events[0] != seen[0]:
                 self.alert = begin + ALERT
             if events != seen or begin > due:

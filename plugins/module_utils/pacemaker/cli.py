@@ -10,6 +10,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+import html
 import os
 import re
 import tempfile
@@ -233,9 +234,10 @@ def latest_failures(shown: ET.Element) -> dict[str, str]:
     and not the move of a held VM.
     """
     held = {f"{resource_id(vm)}_migrate_to_0" for vm in held_vms(shown)}
+    # crm_mon escapes a reason twice.
     found = {
         failure.get("op_key", "").rsplit("_", 2)[0]: f"{failure.get('task')} on {failure.get('node')}: "
-        f"{failure.get('exitreason') or failure.get('exitstatus')}"
+        f"{html.unescape(failure.get('exitreason', '')) or failure.get('exitstatus')}"
         for failure in shown.iterfind("failures/failure")
         if failure.get("op_key") not in held
     }

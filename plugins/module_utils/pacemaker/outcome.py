@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterable
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import LOOK, wait
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, progress
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, failed_starts, progress
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
@@ -34,8 +34,8 @@ def unsettled(powers: dict[str, str], shown: ET.Element, failed: dict[str, str])
     late = {}
     for name, power in powers.items():
         now = there.get(resource_id(name), {"role": "Stopped", "pending": None, "blocked": False})
-        role = "Stopped" if power == "stopped" else "Started"
-        if now["role"] != role or now["pending"]:
+        arrived = now["role"] == "Stopped" if power == "stopped" else progress.runs(now)
+        if not arrived or now["pending"]:
             late[name] = failed.get(name, "") if now["blocked"] or not now["pending"] else ""
     return late
 
@@ -45,7 +45,7 @@ def await_powers(
 ) -> None:
     """Wait until VMs are running or off. Raise ResourceError with Pacemaker's reason for those that are not.
 
-    Failures before `since` don't count: they have been fixed, or will expire. Hundreds of VMs take their turns, so the
+    Failures before `since` are cleared: their cause may be gone. Hundreds of VMs take their turns, so the
     wait goes on until `seconds` pass without progress, be it a probe or a start that begins. Pacemaker also shows a VM
     as stopped if it has yet to probe it, so `running`, the names of libvirt's domains, has the last word.
     """
@@ -55,6 +55,7 @@ def await_powers(
     old: dict[str, str] = {}
     left: list[int] = []  # Falls with each start that begins, and each VM and probe that is done.
     busy = time.monotonic()
+    uncleared = {name for name, power in powers.items() if power != "stopped"}
 
     def done() -> bool:
         nonlocal late, old, busy, silent
@@ -65,14 +66,22 @@ def await_powers(
             silent, busy = str(error), time.monotonic()
             return False
         silent = ""
+        if barred := uncleared & failed_starts.off_after_failures(cib, shown, since):
+            uncleared.difference_update(barred)
+            failed_starts.try_again(barred)
+            busy = time.monotonic()
+            return False
         new = {name: progress.sentence(name, one) for name, one in progress.failed(cib, since)}
         late, old = unsettled(powers, shown, new), cli.latest_failures(shown) | (starting := _starting(shown))
         if not late and "stopped" in powers.values():
             late = {name: "" for name in running() if powers.get(name) == "stopped"}
         work = 2 * len(late) - len(cib.findall(".//lrm_resource"))
         left.extend((work, work - sum(resource_id(name) in starting for name in late)))
-        busy = time.monotonic() if late and not cli.is_idle(shown) else busy
-        return not late or all(late.values()) or time.monotonic() - busy > CALM
+        if late and not cli.is_idle(shown):
+            # After a failure, it tries again, and then on other nodes.
+            busy = time.monotonic()
+            return False
+        return all(late.values()) or time.monotonic() - busy > CALM
 
     while not wait(done, seconds, pause=max(LOOK, PAUSE * len(powers))) and any(now < left[0] for now in left):
         left = [min(left)]

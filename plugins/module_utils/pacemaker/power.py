@@ -157,6 +157,8 @@ class PoweredVms(ClaimsFirst):
             for name, node in homes.items()
         }
         self.turning = {name for name, vm in vms.items() if (vm["target_role"] == "Stopped") == bool(homes[name])}
+        # After a start that has failed, Pacemaker shows the VM on that node until it has cleaned up.
+        self.turning |= {name for name, vm in vms.items() if vm.get("failed")}
         nodes = cli.nodes(shown)
         self.drained = {name for name, node in nodes.items() if node.get("standby")}
         for node, guest in self.domains(self.needed(names, homes, nodes), names):

@@ -33,13 +33,18 @@ LOOKS = 2
 TELL, NOTICE = 10.0, 60.0
 
 
+def runs(vm: Object) -> bool:
+    """Whether a VM runs. After a failure, also of its start, its role is Started until Pacemaker has cleaned up."""
+    return vm["role"] == "Started" and not vm.get("failed")
+
+
 def place_of(vm: Object) -> str | None:
     """Return where a VM is: a node, `stopped`, or None while that changes."""
     if vm["pending"]:
         return None
     if vm["role"] == "Stopped":
         return "stopped"
-    return vm["nodes"][0] if vm["role"] == "Started" and len(vm["nodes"]) == 1 else None
+    return vm["nodes"][0] if runs(vm) and len(vm["nodes"]) == 1 else None
 
 
 def places(vms: Mapping[str, Object], before: Mapping[str, str]) -> dict[str, str]:
@@ -121,7 +126,7 @@ def missing_vms(vms: Mapping[str, Object], failed: Mapping[str, str]) -> dict[st
     return {
         name: f"{name} is not running: {failed.get(resource_id(name)) or 'no node can take it'}; see 'crm_mon -1'."
         for name, vm in sorted(vms.items())
-        if vm["target_role"] != "Stopped" and vm["role"] != "Started"
+        if vm["target_role"] != "Stopped" and not runs(vm)
     }
 
 

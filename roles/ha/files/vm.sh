@@ -119,6 +119,7 @@ monitor() {
     save_tpm
     case "$state $reason" in
         "paused ioerror") helper resume "$name" "$pid" ;;
+        "paused unknown") helper revive "$name" "$pid" ;;
         pmsuspended*) helper wake "$name" ;;
         crashed*) exit $OCF_ERR_GENERIC ;;
     esac
@@ -142,7 +143,8 @@ meta_data() {
 <resource-agent name="vm" version="0.1.0">
 <version>1.1</version>
 <longdesc lang="en">Runs a libvirt domain whose definition cairn.hci keeps in RADOS. Adopts a domain that already runs, resumes
-one that an I/O error has paused, and wakes one that sleeps. When it starts a domain, it cuts off previous users of its disks.</longdesc>
+one that an I/O error has paused, wakes one that sleeps, and fails if QEMU has stopped one with an internal error. When it starts a
+domain, it cuts off previous users of its disks.</longdesc>
 <shortdesc lang="en">Virtual machine of a cairn.hci cluster</shortdesc>
 <parameters>
 <parameter name="name" unique="1" required="1">

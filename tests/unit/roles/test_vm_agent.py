@@ -277,3 +277,9 @@ def test_metadata_names_what_the_agent_can_do() -> None:
         "validate-all",
         "reload-agent",
     }
+
+
+def test_a_pause_without_a_reason_is_looked_into(agent: Agent, qemu: subprocess.Popen[bytes], tmp_path: Path) -> None:
+    write_status(tmp_path, qemu.pid, "paused", "unknown")
+    agent("monitor", OCF_RESKEY_CRM_meta_interval="10000")
+    assert called(tmp_path) == f"revive web1 {qemu.pid}"
