@@ -71,8 +71,8 @@ def console(
     found.log_in("ops1", "cairn")
     yield found
     said = [line["message"] for line in browser.get_log("browser") if line["level"] == "SEVERE"]
-    # A request that the next page has cut off is no mistake.
-    assert not [message for message in said if "htmx:" not in message]
+    # Neither a request that the next page has cut off is a mistake, nor an Apply that is refused.
+    assert not [message for message in said if "htmx:" not in message and "409 (Conflict)" not in message]
 
 
 @pytest.fixture

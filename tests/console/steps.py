@@ -101,7 +101,7 @@ class Console:
 
         def there() -> bool:
             all_ = self.browser.find_elements(
-                By.CSS_SELECTOR, f"{within} :is(a, button, summary, label):not([aria-disabled])"
+                By.CSS_SELECTOR, f"{within} :is(a, button, summary, label):not([aria-disabled], [inert] *)"
             )
             found[:] = [one for one in all_ if one.is_displayed() and one.text.split("\n")[0] == title]
             if found:
@@ -127,7 +127,7 @@ class Console:
         """Apply what the form proposes, and wait until it is done."""
         if why:
             self.fill("#why", why)
-        self.press(word, ":is(#buttons, .drawer footer)")
+        self.press(word, "body:not(:has(#outcome[aria-busy=true])) :is(#buttons, .drawer footer)")
         self.see(".drawer .progress", "Done")
 
     def close(self) -> None:

@@ -185,8 +185,9 @@ def test_two_people_change_the_same(console: Console) -> None:
         change = other.post("/changes", json={"edits": [edit]}).json()["id"]
         assert other.post(f"/changes/{change}/apply").status_code == 202
     console.press("Apply", ".drawer footer")
-    console.see(".drawer [role=alert]", "shop1 has changed web1 meanwhile")
+    console.see(".drawer .trouble", "shop1 has changed web1 meanwhile")
     console.see(".drawer .diff", "vm_vcpus: 3")
+    assert console.one("#vm-memory").get_attribute("value") == "8"
     console.apply()
     console.see(".lead p", "3 CPUs, 8 GiB")
 

@@ -18,9 +18,7 @@ def test_rename(console: Console, tmp_path: Path) -> None:
     console.browser.save_screenshot(str(tmp_path / "rename.png"))
     console.apply("Rename")
     console.close()
-    console.see(".lead p", "It is now called share1")
-    assert "There is no VM" not in console.one("main").text
-    console.press("share1", ".lead")
+    console.see("main h1", "^share1$")
     console.see(".lead p", "^Runs on")
 
 

@@ -136,6 +136,15 @@ def check_change(users: Users, user: User, change: Change) -> None:
     check_edits(users, user, edits)
 
 
+def may_change(users: Users, user: User, change: Change) -> bool:
+    """Whether to offer a user to apply, revert or discard a change."""
+    try:
+        check_change(users, user, change)
+    except Refused:
+        return False
+    return True
+
+
 def check_run(parts: Manager, user: User, verb: Verb, answers: dict[str, Any]) -> None:
     """Refuse a run that isn't the user's to start. The answers are those that the catalogue has checked."""
     users = parts.users

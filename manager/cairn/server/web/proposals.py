@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
 from threading import Lock
-from typing import Annotated, Any
+from typing import Any
 from urllib.parse import urlencode
 
-from fastapi import Depends, Request
 from fastapi.responses import RedirectResponse, Response
 
 from cairn.errors import Refused
@@ -18,17 +17,10 @@ from cairn.server.web.entries import change_of, find
 from cairn.server.web.entry import OPEN
 from cairn.server.web.fields import Field
 from cairn.server.web.live import part
+from cairn.server.web.predicted import PROPOSAL, fields_in, seal_of
 from cairn.server.web.view import View
 
 PROPOSING = Lock()
-RECENT = 20  # changes of its author among which a proposal's predecessor is
-
-
-async def _answers(request: Request) -> dict[str, str]:
-    return {name: value for name, value in (await request.form()).items() if isinstance(value, str)}
-
-
-Answers = Annotated[dict[str, str], Depends(_answers)]
 
 
 def read(fields: dict[str, Field], given: dict[str, str]) -> dict[str, Any]:
@@ -54,7 +46,9 @@ def changed(values: dict[str, Any], before: dict[str, Any], fields: dict[str, Fi
     }
 
 
-def propose(view: View, make: Callable[[], list[Edit]], fields: list[str], **more: Any) -> Response:
+def propose(
+    view: View, given: Mapping[str, str], make: Callable[[], list[Edit]], fields: list[str], **more: Any
+) -> Response:
     """Propose what a form asks for, and show what it would do.
 
     `word` is the button's, and `notes` belong to fields. `places` has the variables of the fields that aren't named so.
@@ -62,13 +56,12 @@ def propose(view: View, make: Callable[[], list[Edit]], fields: list[str], **mor
     change: Change | None = None
     problems: list[Problem] = []
     try:
-        # One after the other: the browser does not wait for an answer when somebody types on.
         with PROPOSING:
+            _forget(view, given.get(PROPOSAL, ""))
             if edits := make():
                 check_edits(view.parts.users, view.user, edits)
                 change = change_of(view, view.parts.changes.propose(edits, view.user).id)
                 problems = change.problems
-                forget_others(view, change)
     except Refused as error:
         problems = view.refusal(error)
     if change and not view.request.headers.get("hx-request"):
@@ -83,7 +76,7 @@ def propose(view: View, make: Callable[[], list[Edit]], fields: list[str], **mor
         for number, name in enumerate(places)
         if change and change.run
     }
-    context = {"word": "Apply", "notes": {}, **more}
+    context = {"word": "Apply", "notes": {}, "seal": seal_of(change.id, fields_in(given)) if change else "", **more}
     return view.page("outcome.html", change=change, problems=problems, at_fields=at_fields, **context)
 
 
@@ -100,12 +93,10 @@ def at_field(view: View, identity: str, names: str = "", first: str = "") -> dic
     return {"texts": mistakes(entry.change, entry.run, names.split(","), first=bool(first)) if entry.change else []}
 
 
-def forget_others(view: View, new: Change) -> None:
-    """Discard what the user has proposed for the same hosts before, and stop checking it."""
-    hosts = [edit.host for edit in new.edits]
-    for change in view.parts.changes.list(RECENT, lambda record: record.author == new.author):
-        same = [edit.host for edit in change.edits] == hosts
-        if same and change.id != new.id and change.state in {*OPEN, ChangeState.REFUSED}:
-            with suppress(Refused):
-                view.parts.changes.discard(change.id)
-                view.parts.runs.cancel(change.run, now=True)
+def _forget(view: View, identity: str) -> None:
+    """Discard what the same form has proposed before, and stop checking it."""
+    with suppress(Refused):
+        change = change_of(view, identity)
+        if change.author == view.user.name and change.state in {*OPEN, ChangeState.REFUSED}:
+            view.parts.changes.discard(change.id)
+            view.parts.runs.cancel(change.run, now=True)

@@ -202,6 +202,8 @@ def test_an_import_ends_with_the_vm_in_the_inventory(desk: Desk, tmp_path: Path,
         answer = desk.client.post(f"{path}?start=true", data=form | {field: text})
         assert f'id="problem-{field}" role="alert"></small>' not in answer.text
         assert answer.status_code == 200
+    form |= Page(desk.client.post(path, data=form).text).forms["act"].values
+    assert "fields had changed" in desk.post(f"{path}?start=true", form | {"vcpus": "3"})
     assert desk.client.post(f"{path}?start=true", data=form).status_code == 303
     run = desk.runs.list()[0]
     assert (run.title, run.answers["source"]) == ("box: imported from box.ova", upload.path)

@@ -15,7 +15,7 @@ from cairn.server.access import address
 from cairn.server.access.guard import Owner
 from cairn.server.people.person import RANK
 from cairn.server.people.sessions import fingerprint
-from cairn.server.web.proposals import Answers
+from cairn.server.web.predicted import Answers
 from cairn.server.web.view import Look, View
 
 router = APIRouter()

@@ -4,23 +4,24 @@ from __future__ import annotations
 
 from contextlib import suppress
 from statistics import median
-from typing import Annotated, Any
+from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
-from fastapi import APIRouter, Form
+from fastapi import APIRouter
 from fastapi.responses import HTMLResponse, PlainTextResponse, RedirectResponse, Response
 from markupsafe import escape
 
 from cairn.errors import Conflict, Missing
 from cairn.models import Effect, Restart, Role, Run, RunState, VmState
 from cairn.server.access import check_cancel, check_change
-from cairn.server.access.rights import may_cancel
+from cairn.server.access.rights import may_cancel, may_change
 from cairn.server.declaration import hosts_of
 from cairn.server.web.entries import change_of, find
 from cairn.server.web.entry import Entry
 from cairn.server.web.live import part
 from cairn.server.web.pages import vm, vmlist
+from cairn.server.web.predicted import PROPOSAL, Answers, check_seal, fields_in, leave_for
 from cairn.server.web.view import Look, View
 
 # Their time depends on the size of their VMs.
@@ -48,7 +49,9 @@ def drawer(view: View, template: str, *about: str, **context: Any) -> Response:
 def show(view: Look, identity: str, said: str = "") -> Response:
     """Show a change or a run, however far it is."""
     entry = find(view, identity)
-    return drawer(view, "entry", *entry.about, entry=entry, said=said)
+    edits = entry.change.edits if entry.change and not entry.open else []
+    gone = {edit.host for edit in edits if edit.remove} - view.declared.vms.keys()
+    return drawer(view, "entry", *(name for name in entry.about if name not in gone), entry=entry, said=said)
 
 
 @part("change")
@@ -91,9 +94,10 @@ def allowed(view: View, entry: Entry) -> bool:
     """Whether the user may do with a change or run what its buttons say."""
     if entry.run and entry.kind == "running":
         return may_cancel(view.parts, view.user, entry.run)
-    role = Role.CHANGE if entry.change else view.parts.catalogue.verb(entry.run.verb).role if entry.run else Role.CHANGE
-    vms = [None] if view.whole or (entry.change and entry.change.pushed) else entry.about
-    return all(view.may(role, name) for name in vms)
+    if entry.change:
+        return may_change(view.parts.users, view.user, entry.change)
+    role = view.parts.catalogue.verb(entry.run.verb).role if entry.run else Role.CHANGE
+    return all(view.may(role, name) for name in ([None] if view.whole else entry.about))
 
 
 def usual(view: View, run: Run | None) -> float | None:
@@ -120,13 +124,20 @@ def _is_direct(view: View, run: Run) -> bool | None:
 
 
 @router.post("/changes/{identity}/apply")
-def apply(view: Look, identity: str, why: Annotated[str, Form()] = "") -> Response:
-    """Apply a change."""
-    check_change(view.parts.users, view.user, change_of(view, identity))
+def apply(view: Look, identity: str, given: Answers) -> Response:
+    """Apply a change: from its own drawer, or from a form whose fields still say what was predicted."""
+    change, from_form = change_of(view, identity), bool(fields_in(given)) or PROPOSAL in given
+    check_change(view.parts.users, view.user, change)
+    if from_form:
+        check_seal(identity, fields_in(given), given)
     try:
-        view.parts.changes.apply(identity, view.user, why.strip())
+        view.parts.changes.apply(identity, view.user, given.get("why", "").strip())
     except Conflict as error:  # Somebody was faster: the drawer shows the change as it is now.
+        if from_form:  # It follows the change by itself, and keeps its fields.
+            raise
         return show(view, identity, " ".join(one.text for one in view.refusal(error)))
+    if any(edit.new or edit.remove or edit.new_name for edit in change.edits):  # The page beneath is out of date.
+        return leave_for(view, f"/changes/{identity}")
     return RedirectResponse(f"/changes/{identity}", 303)
 
 

@@ -13,7 +13,8 @@ from cairn.models import Edit, Role
 from cairn.server.web.fields import Field, field_of, label, vm_fields
 from cairn.server.web.pages.drawer import drawer
 from cairn.server.web.pages.vmform import asked, fitted
-from cairn.server.web.proposals import Answers, changed, propose, read
+from cairn.server.web.predicted import Answers
+from cairn.server.web.proposals import changed, propose, read
 from cairn.server.web.quotas import with_quotas
 from cairn.server.web.view import Look, View
 
@@ -55,4 +56,4 @@ def edit(view: Look, group: str, name: str, given: Answers) -> Response:
         settings = changed(read(fields, given), before, fields)
         return [Edit(host=group, whole_group=True, settings=settings)] if settings else []
 
-    return propose(view, make, list(fields))
+    return propose(view, given, make, list(fields))

@@ -14,7 +14,8 @@ from cairn.server.guests import discard, images
 from cairn.server.uploads import sha256, web_address
 from cairn.server.web.fields import Field
 from cairn.server.web.live import part
-from cairn.server.web.proposals import Answers, propose
+from cairn.server.web.predicted import Answers
+from cairn.server.web.proposals import propose
 from cairn.server.web.view import Look, View
 from cairn.words import fate, name_from
 
@@ -109,7 +110,7 @@ def ask_name(view: Look, identity: str) -> Response:
 def add(view: Look, identity: str, given: Answers) -> Response:
     """Propose a new image."""
     view.check(Role.CHANGE)
-    return propose(view, lambda: images.addition(view.parts, given.get("name", "").strip(), identity), ["name"])
+    return propose(view, given, lambda: images.addition(view.parts, given.get("name", "").strip(), identity), ["name"])
 
 
 # -- images
@@ -143,7 +144,7 @@ def edit(view: Look, name: str, given: Answers) -> Response:
             raise Refused(Problem(text="A URL needs the checksum that is published with the image.", field="checksum"))
         return images.changed(view.parts, name, {key: value for key, value in (old | new).items() if value != ""})
 
-    return propose(view, make, [place, "checksum"])
+    return propose(view, given, make, [place, "checksum"])
 
 
 @router.get("/images/{name}/remove")
@@ -159,7 +160,7 @@ def ask_removal(view: Look, name: str) -> Response:
 
 
 @router.post("/images/{name}/remove")
-def remove(view: Look, name: str) -> Response:
+def remove(view: Look, name: str, given: Answers) -> Response:
     """Propose to take an image out of the inventory."""
     view.check(Role.CHANGE)
-    return propose(view, lambda: images.removal(view.parts, name), [], word="Remove")
+    return propose(view, given, lambda: images.removal(view.parts, name), [], word="Remove")

@@ -5,13 +5,14 @@ from __future__ import annotations
 from typing import Any
 
 from fastapi import APIRouter
-from fastapi.responses import RedirectResponse, Response
+from fastapi.responses import Response
 
 from cairn.errors import Refused
 from cairn.models import ImportChoices, ImportPreview, Problem, Role
 from cairn.server.guests import imports
 from cairn.server.web.fields import Field
-from cairn.server.web.proposals import Answers, read
+from cairn.server.web.predicted import Answers, check_seal, leave_for, seal_of
+from cairn.server.web.proposals import read
 from cairn.server.web.view import Look, View
 from cairn.words import name_from
 
@@ -69,16 +70,21 @@ def _dialogue(view: View, identity: str, given: dict[str, str] | None, *, start:
         given["vm"] = name_from(machine.get("name") or upload.name)
     preview: ImportPreview | None = None
     problems: list[Problem] = []
+    seal = ""
     try:
         choices = _choices(networks, given)
+        found = imports.preview(view.parts, identity, choices)
         if start:
-            return RedirectResponse(f"/runs/{imports.start(view.parts, identity, choices, view.user).id}", 303)
-        preview = imports.preview(view.parts, identity, choices)
+            check_seal(identity, choices.model_dump(), given)
+            return leave_for(view, f"/runs/{imports.start(view.parts, identity, choices, view.user).id}")
+        preview, seal = found, seal_of(identity, choices.model_dump())
     except Refused as error:
+        if start and "hx-request" in view.request.headers:
+            raise
         problems = error.problems
     fields = [NAME, *networks.values(), *HARDWARE]
     at = {field.name: " ".join(one.text for one in problems if one.field == field.name) for field in fields}
-    context = {"preview": preview, "problems": problems, "at": at, "machine": machine, "upload": upload}
+    context = {"preview": preview, "seal": seal, "problems": problems, "at": at, "machine": machine, "upload": upload}
     if view.request.headers.get("hx-request"):
         return view.page("parts/imports/outcome.html", swaps=True, **context)
     memory = given.get("memory", "")

@@ -9,7 +9,7 @@ from cairn.errors import Refused
 from cairn.server.access import address, csrf_token, log_in, log_out, openid
 from cairn.server.access.guard import inside
 from cairn.server.manager import Parts
-from cairn.server.web.proposals import Answers
+from cairn.server.web.predicted import Answers
 from cairn.server.web.view import TEMPLATES
 
 router = APIRouter()

@@ -13,7 +13,7 @@ from cairn.errors import Missing, Refused
 from cairn.models import UNDER_WAY, MoveOrder, Problem
 from cairn.server import moves
 from cairn.server.web.fields import Field
-from cairn.server.web.proposals import Answers
+from cairn.server.web.predicted import Answers
 from cairn.server.web.view import Look, View
 
 # Begin the names of the fields for an old network or pool.

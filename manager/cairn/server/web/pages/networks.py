@@ -21,7 +21,8 @@ from cairn.server.inventory.networks.parts import Options, differences, part_of,
 from cairn.server.web.entries import change_of
 from cairn.server.web.fields import Field
 from cairn.server.web.live import part
-from cairn.server.web.proposals import Answers, propose
+from cairn.server.web.predicted import Answers
+from cairn.server.web.proposals import propose
 from cairn.server.web.rules import read_rules, rows
 from cairn.server.web.view import Look, View
 
@@ -155,7 +156,7 @@ def _propose(view: View, kind: Kind, name: str, given: Mapping[str, str], there:
         )
 
     known = [*([] if there else ["name"]), *kind.options]
-    return propose(view, make, known, places=places, word="Apply" if there else "Create")
+    return propose(view, given, make, known, places=places, word="Apply" if there else "Create")
 
 
 @router.get("/networks/new")
@@ -218,7 +219,7 @@ def ask_removal(view: Look, kind: str, name: str) -> Response:
 
 
 @router.post("/networks/{kind}/{name}/remove")
-def remove(view: Look, kind: str, name: str) -> Response:
+def remove(view: Look, kind: str, name: str, given: Answers) -> Response:
     """Propose the removal."""
     wish = NetworkEdit(kind=_kind(view, kind).name, name=name, remove=True)
-    return propose(view, lambda: checked_edits(view.parts.inventory, wish), [], word="Remove")
+    return propose(view, given, lambda: checked_edits(view.parts.inventory, wish), [], word="Remove")

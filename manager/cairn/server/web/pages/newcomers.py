@@ -15,7 +15,8 @@ from cairn.server.web.entries import under_way
 from cairn.server.web.fields import Field, field_of
 from cairn.server.web.live import part
 from cairn.server.web.pages.drawer import drawer
-from cairn.server.web.proposals import Answers, propose, read
+from cairn.server.web.predicted import Answers
+from cairn.server.web.proposals import propose, read
 from cairn.server.web.view import Look, View
 
 NAME = Field("name", "text", "Name", "With the name of a lost node, it replaces that node's server.")
@@ -97,4 +98,4 @@ def add(view: Look, address: str, given: Answers) -> Response:
         return [newcomers.offer(address, name, own).edit.model_copy(update={"group": given.get("group", "nodes")})]
 
     word = "Replace" if name in view.parts.inventory.declared().nodes else "Add"
-    return propose(view, make, ["name", *fields], word=f"{word} {name}")
+    return propose(view, given, make, ["name", *fields], word=f"{word} {name}")

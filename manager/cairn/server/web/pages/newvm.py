@@ -25,7 +25,8 @@ from cairn.server.web.entries import change_of
 from cairn.server.web.fields import Field, vm_fields
 from cairn.server.web.firstlogin import login, user_of, without_password
 from cairn.server.web.pages.vmform import fitted
-from cairn.server.web.proposals import Answers, propose, read
+from cairn.server.web.predicted import Answers
+from cairn.server.web.proposals import propose, read
 from cairn.server.web.quotas import for_new_vm
 from cairn.server.web.sizes import first_choice, first_disk, sizes
 from cairn.server.web.view import Look, View
@@ -173,7 +174,8 @@ def create(view: Look, given: Answers) -> Response:
         _check_secrets(settings, base)
         return [Edit(host=name, new=True, group=group, settings=settings)]
 
-    return propose(view, make, ["name", "password", *PLACES, *_more(view)], word="Create", notes=notes, places=PLACES)
+    known = ["name", "password", *PLACES, *_more(view)]
+    return propose(view, given, make, known, word="Create", notes=notes, places=PLACES)
 
 
 def _wanted(fields: dict[str, Field], base: Inherited, given: dict[str, str], copy: Copy | None) -> dict[str, Any]:

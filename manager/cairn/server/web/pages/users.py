@@ -9,7 +9,7 @@ from cairn.errors import Conflict, Refused
 from cairn.models import AccountEdit, Problem, Role
 from cairn.server import accounts
 from cairn.server.acme import Acme
-from cairn.server.web.proposals import Answers
+from cairn.server.web.predicted import Answers
 from cairn.server.web.view import Look, View
 
 router = APIRouter()

@@ -15,7 +15,7 @@ from cairn.server.references import check_image, check_nodes, check_pools, check
 from cairn.server.runs.catalogue import words
 from cairn.server.web.fields import Field
 from cairn.server.web.pages.drawer import drawer
-from cairn.server.web.proposals import Answers
+from cairn.server.web.predicted import Answers
 from cairn.server.web.view import Look, View
 
 SUBJECTS = {"node": "One node", "disk": "Disks", "cluster": "The whole cluster", "vm": "VMs"}

@@ -23,7 +23,8 @@ from cairn.server.web.fields import Field, label, vm_fields
 from cairn.server.web.items import Item, items_of, with_disk, with_nic
 from cairn.server.web.pages.drawer import drawer
 from cairn.server.web.pages.vm import SETTINGS, detached_disks
-from cairn.server.web.proposals import Answers, changed, propose, read
+from cairn.server.web.predicted import Answers
+from cairn.server.web.proposals import changed, propose, read
 from cairn.server.web.quotas import with_quotas
 from cairn.server.web.view import Look, View
 from cairn.words import size
@@ -124,7 +125,7 @@ def edit(view: Look, name: str, names: str, given: Answers) -> Response:
         settings = _emptied(view, name, changed(read(fields, given), before, fields), fields)
         return [Edit(host=name, settings=settings)] if settings else []
 
-    return propose(view, make, list(fields))
+    return propose(view, given, make, list(fields))
 
 
 def _emptied(view: View, name: str, settings: dict[str, Any], fields: dict[str, Field]) -> dict[str, Any]:
@@ -218,7 +219,7 @@ def edit_item(view: Look, name: str, variable: str, place: str, given: Answers) 
             settings = with_disk(declared, name, at, wanted, _used(view, name, wanted) if place == "new" else ())
         return [Edit(host=name, settings=settings)] if settings else []
 
-    return propose(view, make, list(fields), places=places)
+    return propose(view, given, make, list(fields), places=places)
 
 
 def _used(view: View, name: str, new: Item) -> set[str]:
@@ -266,7 +267,7 @@ def attach(view: Look, name: str, disk: str, given: Answers) -> Response:
         wanted = declared.lean("vm_disks", item | changed(read(fields, given), item, fields))
         return [Edit(host=name, settings=with_disk(declared, name, len(items_of(declared, name, "vm_disks")), wanted))]
 
-    return propose(view, make, list(fields), word="Attach", places={"size": ["vm_disks"]})
+    return propose(view, given, make, list(fields), word="Attach", places={"size": ["vm_disks"]})
 
 
 def _check_growth(view: View, name: str, disk: str, wanted: str) -> None:
@@ -284,11 +285,15 @@ def ask_detaching(view: Look, name: str, variable: str, place: int) -> Response:
 
 
 @router.post("/vms/{name}/items/{variable}/{place}/detach")
-def detach(view: Look, name: str, variable: str, place: int) -> Response:
+def detach(view: Look, name: str, variable: str, place: int, given: Answers) -> Response:
     """Propose to take a disk or network from a VM."""
     _item(view, name, variable, str(place))
     declared, change = view.parts.inventory.declared(), with_disk if variable == "vm_disks" else with_nic
-    return propose(view, lambda: [Edit(host=name, settings=change(declared, name, place, None))], [], word="Detach")
+
+    def make() -> list[Edit]:
+        return [Edit(host=name, settings=change(declared, name, place, None))]
+
+    return propose(view, given, make, [], word="Detach")
 
 
 @router.get("/vms/{name}/rename")
@@ -304,7 +309,7 @@ def rename(view: Look, name: str, given: Answers) -> Response:
     check(view, name)
     new = given.get("new_name", "").strip()
     edits = [] if new in ("", name) else [Edit(host=name, new_name=new)]
-    return propose(view, lambda: edits, ["new_name"], word="Rename")
+    return propose(view, given, lambda: edits, ["new_name"], word="Rename")
 
 
 @router.get("/vms/{name}/remove")
@@ -319,4 +324,4 @@ def remove(view: Look, name: str, given: Answers) -> Response:
     """Propose to remove a VM."""
     delete = given.get("disks") == "delete"
     settings = {"vm_delete_disks": delete} if delete != check(view, name)["vm_delete_disks"] else {}
-    return propose(view, lambda: [Edit(host=name, remove=True, settings=settings)], [], word="Remove")
+    return propose(view, given, lambda: [Edit(host=name, remove=True, settings=settings)], [], word="Remove")

@@ -7,7 +7,7 @@ from typing import Any, Literal
 
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.foreign import from_json
 from fastapi import APIRouter
-from fastapi.responses import RedirectResponse, Response
+from fastapi.responses import Response
 
 from cairn.errors import Missing, Refused
 from cairn.models import UNDER_WAY, Problem, Role, Run, RunState
@@ -15,7 +15,7 @@ from cairn.server.access import check_run
 from cairn.server.declaration import BATCH
 from cairn.server.web.fields import Field
 from cairn.server.web.pages.verbs import question_field
-from cairn.server.web.proposals import Answers
+from cairn.server.web.predicted import Answers, leave_for
 from cairn.server.web.view import Look, View
 
 LIST = "list_vmware"
@@ -85,10 +85,12 @@ def start(view: Look, given: Answers, do: Literal["list", "check", "import"] = "
             raise Refused("The answers are not those that were checked; check again.")
         run = view.parts.runs.start(verb, answers, view.user, check=do == "check")
     except Refused as error:
+        if inside and do == "import":  # The outcome stays, with the networks that were chosen in it.
+            raise
         problems = view.refusal(error)
         return (
             view.page("parts/imports/vmware.html", run=None, problems=problems)
             if inside
             else _page(view, given, problems)
         )
-    return _outcome(view, run) if inside and do != "import" else RedirectResponse(f"/runs/{run.id}", 303)
+    return _outcome(view, run) if inside and do != "import" else leave_for(view, f"/runs/{run.id}")

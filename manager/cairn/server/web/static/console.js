@@ -1,9 +1,8 @@
 // Live parts, the drawer and the keyboard. The pages also work without this, except that they stand still.
 import { prefix } from "./cluster.js";
+import { $, $$ } from "./find.js";
+import { keep } from "./forms.js";
 import "./zone.js";
-
-const $ = (selector, from = document) => from.querySelector(selector);
-const $$ = (selector, from = document) => [...from.querySelectorAll(selector)];
 
 // One stream of events brings all parts of this page. A hidden page needs none; browsers allow only six to a server.
 const SILENCE = 25000;
@@ -47,7 +46,7 @@ function lost() {
 async function retry() {
   // An ended session can't be resumed: the page then shows the login.
   const answer = await fetch(`${prefix}/parts/clock`, { redirect: "manual" }).catch(() => undefined);
-  if (answer?.type === "opaqueredirect") location.reload();
+  if (answer?.type === "opaqueredirect") { keep(); location.reload(); }
   else if (answer?.ok) follow();
   else alarm = setTimeout(retry, 2000);
 }
@@ -163,7 +162,8 @@ setInterval(() => $$("[data-since]").forEach((each) => {
   each.textContent = seconds < 60 ? `${seconds} s` : `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
 }), 1000);
 
-document.addEventListener("click", (event) => { if (event.target.closest("[data-close], .scrim")) close(event); });
+// A click beside the drawer may be a slip, and must not cost what was typed.
+document.addEventListener("click", (event) => { if (event.target.closest("[data-close], .scrim:not(:has(+ .typed))")) close(event); });
 
 document.addEventListener("keydown", (event) => {
   if (event.key === "Escape") close(event);
