@@ -89,7 +89,7 @@ test: venv $(TOOLS) $(NEWEST)/.stamp ## run what CI runs: linters, types, unit t
 
 # Nodes without a cluster are idle, so they are built beside the checks that use one core. The story kills a node, and runs alone.
 everything: quick
-	$(PART) 'linters and types, while the lab is built' $(MAKE) --jobs=2 --output-sync=target --assume-old=quick ci-nodes lint types
+	$(PART) 'linters and types, while the lab is built' $(MAKE) --jobs=2 --output-sync=target --assume-old=quick ci-nodes lint types command
 	$(PART) 'unit tests' $(MAKE) units MARKS='not slow'
 	$(PART) 'the newest ansible-core, while the cluster is installed' $(MAKE) --jobs=2 --output-sync=target ci-cluster newest MARKS='not slow'
 	$(MAKE) ci-story
@@ -169,6 +169,9 @@ $(CONSOLE)/.stamp: tests/console/packages.py | venv $(TOOLS)
 	PYTHONPATH=lab python $< $(CONSOLE)
 	uv pip install -q --no-deps --target $(CONSOLE)/axe axe-playwright-python==0.1.8
 	touch $@
+
+command: venv ## test the command cairn with the newest libraries and with Debian's, without a lab
+	$(PYTEST) tests/command
 
 vcenter: venv $(TOOLS) $(VCENTER) ## test the import from VMware against govmomi's simulator, without a lab
 	$(PYTEST) tests/vcenter

@@ -3,6 +3,7 @@
 
 # Round estimates for two cores without KVM. SUITE:NAME is the file test_NAME.py of a suite, which runs with ONLY=NAME.
 minutes:
+  command: 1
   console: 5
   execution-environment: 10
   galaxy: 2
@@ -147,6 +148,7 @@ first:
   - {what: the tools and Ansible's settings, run: [test-wide], paths: ["requirements{.txt,-dev.*}", ansible.cfg]}
   - {what: the releases, run: [last-release], paths: [tests/releases.yml, tests/unit/last_release.py]}
   - {what: the simulated cluster, run: [console], paths: [tests/console, tests/unit/manager/demo]}
+  - {what: the installed command, run: [command], paths: [tests/command]}
   - {what: the simulated vCenter, run: [vcenter], paths: [tests/vcenter]}
   - {what: tests against real servers, run: [test-servers], paths: [tests/servers]}
   - {what: benchmarks that a suite runs, run: ["test-night:planners"], paths: ["benchmarks/{balance,_pairs,scheduler}.py"]}

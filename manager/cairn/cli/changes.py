@@ -9,7 +9,9 @@ import typer
 from cairn.cli.command import Wait, Yes, command
 from cairn.cli.config import connect
 from cairn.cli.follow import advise, consent, follow
-from cairn.cli.names import ChangeName, RunName, vm_names
+from cairn.cli.names import ChangeName, RunName, check_name, vm_names
+from cairn.client import Cairn
+from cairn.errors import Forbidden
 from cairn.models import Change, Run, Task
 
 changes = typer.Typer(help="Changes of the inventory.", no_args_is_help=True)
@@ -72,7 +74,19 @@ def discard(change: ChangeName) -> None:
 @command(runs, "list")
 def list_runs(*, who: str = "", text: str = "") -> list[Run]:
     """List the latest runs, also those that only predict."""
-    return connect().runs(text=text, who=who)
+    cairn = connect()
+    found = cairn.runs(text=text, who=who)
+    if who and not found and not cairn.runs(who=who, limit=1):
+        check_name("user", who, users(cairn))
+    return found
+
+
+def users(cairn: Cairn) -> list[str]:
+    """Return the users, as far as the one who asks may know them."""
+    try:
+        return [one.name for one in cairn.accounts()]
+    except Forbidden:
+        return [cairn.me().name]
 
 
 @command(runs, "show")

@@ -13,7 +13,7 @@ import typer
 from pydantic import ValidationError
 
 from cairn.cli import login
-from cairn.cli.command import Yes, command
+from cairn.cli.command import Yes, agree, command
 from cairn.cli.config import CLUSTER, Config, connect, load
 from cairn.cli.show import printable, say
 from cairn.cli.users import secret
@@ -115,24 +115,19 @@ def add(
     _check(name, url, known_as)
     home.trusts()  # Only an administrator gets these, and only from a manager that knows of other clusters.
     if was := next((one.url for one in home.clusters() if one.name == name and one.url not in ("", url)), ""):
-        _confirm(f"{name} is at {was}. Replace that?")
+        agree(f"{name} is at {was}. Replace that?")
     authority = login.confirmed_authority(url, fingerprint)
     address = ClusterAddress(url=url, fingerprint=fingerprint_of(authority), known_as=known_as)
     user = typer.prompt(f"Name in {name}", default=home.me().name, err=True)
     with _logged_in(Config(url=url, certificate=login.as_pem(authority)), name, user) as other:
         if old := _trusted(other, name).get(known_as):
-            _confirm(f"Replace {name}'s trust in {known_as}?")
+            agree(f"Replace {name}'s trust in {known_as}?")
         new = Trust(name=known_as, hash=home.add_cluster(name, address).hash, users=old.users if old else None)
         other.give_trust(new.model_copy(update={"role": role or (old or new).role}))
     end = time.monotonic() + FIRST_ANSWER_SECONDS
     while time.monotonic() < end and not any((one.name, one.reach) == (name, Reach.ANSWERS) for one in home.clusters()):
         time.sleep(0.2)
     return home.clusters()
-
-
-def _confirm(question: str) -> None:
-    if not typer.confirm(question, err=True):
-        raise Refused("Nothing was changed.")
 
 
 def _valid(name: str) -> str:
@@ -178,7 +173,7 @@ def _trusted(other: Cairn, cluster: str) -> dict[str, Trust]:
 def remove(name: Name, *, yes: Yes = False) -> None:
     """Stop showing another cluster, and end its trust in this manager. Nothing happens to its VMs."""
     if not yes:
-        _confirm(f"Stop showing {name}?")
+        agree(f"Stop showing {name}?")
     if not connect().remove_cluster(_valid(name)).trust_ended:
         say(f"{name} has not ended its trust, but the secret is deleted. There, run: cairn cluster distrust NAME")
 

@@ -6,7 +6,8 @@ import functools
 import inspect
 import json
 from collections.abc import Callable
-from inspect import Parameter
+from contextlib import suppress
+from inspect import Parameter, Signature
 from typing import Annotated, Any
 
 import typer
@@ -51,11 +52,25 @@ def command(
 
         signature = inspect.signature(function, eval_str=True)
         option = Parameter("as_json", Parameter.KEYWORD_ONLY, default=False, annotation=AsJson)
-        vars(run)["__signature__"] = signature.replace(parameters=[*signature.parameters.values(), option])
+        declare(run, [*signature.parameters.values(), option])
         app.command(name, **more)(run)
         return function
 
     return add
+
+
+def declare(function: Callable[..., Any], parameters: list[Parameter]) -> None:
+    """Give a function other parameters. Typer reads both its signature and its annotations."""
+    vars(function)["__signature__"] = Signature(parameters)
+    function.__annotations__ = {one.name: one.annotation for one in parameters}
+
+
+def agree(question: str, otherwise: str = "Nothing was changed.") -> None:
+    """Raise Refused unless the user says yes. Ctrl-C and the end of the input mean no."""
+    with suppress(typer.Abort):
+        if typer.confirm(question, err=True):
+            return
+    raise Refused(otherwise)
 
 
 def explain(error: Refused) -> int:

@@ -3,19 +3,23 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Callable
 from contextlib import nullcontext
 
-import typer
 from rich.live import Live
 from rich.text import Text
 
-from cairn.cli.command import ENDS
+from cairn.cli.command import ENDS, agree
 from cairn.cli.show import change as show_change
 from cairn.cli.show import err, outcome, say, steps
 from cairn.client import Cairn
 from cairn.errors import Refused
 from cairn.models import UNDER_WAY, Change, ChangeState, Run, RunState
 from cairn.tenses import title_now
+
+# For the manager to see the effect of a run.
+EFFECT_SECONDS = 60
+LOOK_SECONDS = 0.3
 
 
 def follow(cairn: Cairn, run: Run, *, wait: bool = True, cancels: bool = False) -> Run:
@@ -46,6 +50,16 @@ def watch(cairn: Cairn, run: Run) -> Run:
     return now
 
 
+def is_seen(effect: Callable[[], bool]) -> bool:
+    """Wait until the manager sees the effect of a run that is done, because the next command may depend on it."""
+    end = time.monotonic() + EFFECT_SECONDS
+    while not effect():
+        if time.monotonic() > end:
+            return False
+        time.sleep(LOOK_SECONDS)
+    return True
+
+
 def advise(run: Run) -> None:
     """Say how to go on after a run was cancelled whose change is committed."""
     if run.change and not run.check:
@@ -57,7 +71,7 @@ def predict(cairn: Cairn, change: Change) -> Change:
     """Wait until check mode has predicted what a change will do."""
     with err.status("Checking against the cluster"):
         while change.state == ChangeState.CHECKING:
-            time.sleep(0.3)
+            time.sleep(LOOK_SECONDS)
             change = cairn.change(change.id)
     return change
 
@@ -68,9 +82,12 @@ def consent(cairn: Cairn, change: Change, *, yes: bool, wait: bool) -> Run:
     err.print(show_change(change))
     if change.problems and change.state == ChangeState.REFUSED:
         raise Refused("Nothing was changed.")
-    if not yes and not typer.confirm("Apply?", err=True):
+    try:
+        if not yes:
+            agree("Apply?")
+    except Refused:
         cairn.discard(change.id)
-        raise Refused("Nothing was changed.")
+        raise
     return follow(cairn, cairn.apply(change.id), wait=wait)
 
 

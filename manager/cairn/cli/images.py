@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-import time
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Annotated
 
@@ -12,17 +13,15 @@ from pydantic import ValidationError
 from rich.progress import BarColumn, DownloadColumn, Progress, TimeRemainingColumn, TransferSpeedColumn
 
 from cairn.cli import vm
-from cairn.cli.command import Wait, Yes, command
+from cairn.cli.command import Wait, Yes, agree, command
 from cairn.cli.config import connect
-from cairn.cli.follow import consent, follow
+from cairn.cli.follow import consent, follow, is_seen
 from cairn.cli.names import complete
 from cairn.cli.show import err, say
 from cairn.client import Cairn
 from cairn.errors import Refused
 from cairn.models import Image, ImportChoices, Run, RunState, StoredImage, Upload
 from cairn.words import fate, name_from
-
-PATIENCE = 60  # seconds for the manager to add an imported VM to the inventory, or to take an image out of its pool
 
 app = typer.Typer(help="Images and CDs for VMs.", no_args_is_help=True)
 Source = Annotated[str, typer.Argument(metavar="SOURCE", help="A file on this machine, a URL, or the ID of an upload.")]
@@ -54,8 +53,22 @@ def bring(cairn: Cairn, source: str, checksum: str) -> Upload:
             if checksum and checksum.lower().removeprefix("sha256:") != found.checksum.removeprefix("sha256:"):
                 cairn.discard_upload(found.id)
                 raise Refused(f"{source} has the checksum {found.checksum}, not {checksum}; check both.")
-    say(f"The manager has {found.name} as the upload {found.id}, which can be the source of another attempt.")
     return found
+
+
+def offer_again(upload: Upload) -> None:
+    """Say that a file need not be sent again."""
+    say(f"The manager keeps {upload.name}. To try again, name the upload {upload.id} instead of the file.")
+
+
+@contextmanager
+def kept(upload: Upload) -> Iterator[None]:
+    """Offer an upload again if what is made of it is refused."""
+    try:
+        yield
+    except Refused:
+        offer_again(upload)
+        raise
 
 
 @command(app, "list")
@@ -69,7 +82,8 @@ def add(source: Source, *, name: Name = "", checksum: Checksum = "", yes: Yes = 
     """Upload an ISO or a disk image, and add it to the inventory."""
     cairn = connect()
     upload = bring(cairn, source, checksum)
-    return consent(cairn, cairn.add_image(name or name_from(upload.name), upload.id), yes=yes, wait=wait)
+    with kept(upload):
+        return consent(cairn, cairn.add_image(name or name_from(upload.name), upload.id), yes=yes, wait=wait)
 
 
 @command(app, "remove")
@@ -84,12 +98,9 @@ def remove(image: ImageName, *, yes: Yes = False, wait: Wait = True) -> Run:
     for one in versions():
         say(fate(one.name, one.needed_by, is_file=one.is_file), "yellow" if one.needed_by else "")
     run = consent(cairn, change, yes=yes, wait=wait)
-    end = time.monotonic() + PATIENCE
-    while wait and run.state == RunState.DONE and (left := [one for one in versions() if not one.needed_by]):
-        if time.monotonic() > end:
-            say(f"{left[0].path} is still in its pool; 'cairn trash add {left[0].path}' says why.", "yellow")
-            break
-        time.sleep(1)
+    if wait and run.state == RunState.DONE and not is_seen(lambda: all(one.needed_by for one in versions())):
+        for path in (one.path for one in versions() if not one.needed_by):
+            say(f"{path} is still in its pool; 'cairn trash add {path}' says why.", "yellow")
     return run
 
 
@@ -136,17 +147,16 @@ def import_vm(name: str, source: Source, choices: Choices = None, *, yes: Yes = 
     """Import an OVA, an XVA or a disk image, and add the VM to the inventory."""
     cairn, chosen = connect(), choices_of(name, choices or [])
     upload = bring(cairn, source, "")
-    preview = cairn.preview_import(upload.id, chosen)
-    say(yaml.safe_dump({name: preview.settings}, sort_keys=False))
-    for note in preview.notes:
-        say(note, "yellow")
-    if not yes and not typer.confirm("Import?", err=True):
-        raise Refused("Nothing was changed.")
-    run = follow(cairn, cairn.import_vm(upload.id, chosen))
-    end = time.monotonic() + PATIENCE
-    while run.state == RunState.DONE and not any(one.name == name and one.declared for one in cairn.vms()):
-        if time.monotonic() > end:
-            say(f"The inventory doesn't have {name} yet; 'cairn vm declare {name}' adds it.", "yellow")
-            break
-        time.sleep(1)
+    with kept(upload):
+        preview = cairn.preview_import(upload.id, chosen)
+        say(yaml.safe_dump({name: preview.settings}, sort_keys=False))
+        for note in preview.notes:
+            say(note, "yellow")
+        if not yes:
+            agree("Import?")
+        run = follow(cairn, cairn.import_vm(upload.id, chosen))
+    if run.state != RunState.DONE:
+        offer_again(upload)
+    elif not is_seen(lambda: any(one.name == name and one.declared for one in cairn.vms())):
+        say(f"The inventory doesn't have {name} yet; 'cairn vm declare {name}' adds it.", "yellow")
     return run

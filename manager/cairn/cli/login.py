@@ -10,7 +10,7 @@ import httpx
 import typer
 
 from cairn.cli import users
-from cairn.cli.command import command
+from cairn.cli.command import agree, command
 from cairn.cli.config import Config, connect, load
 from cairn.cli.show import say
 from cairn.client import Cairn, fingerprint_of
@@ -125,6 +125,5 @@ def confirmed_authority(url: str, fingerprint: str) -> bytes:
         say(f"The authority of {url} is not known here. Its fingerprint:\n\n  {shown}")
         say("\nEach node knows the right one:\n")
         say("  openssl x509 -noout -fingerprint -sha256 -in /etc/pki/CA/cacert.pem\n")
-        if not typer.confirm("Trust it?", err=True):
-            raise Refused("Not logged in.")
+        agree("Trust it?", "Not logged in.")
     return offered

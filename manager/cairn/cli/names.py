@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Collection, Iterable
 from typing import Annotated
 
 import typer
 
 from cairn.cli.config import connect
 from cairn.client import Cairn
-from cairn.errors import Refused
+from cairn.errors import Missing, Refused
+from cairn.words import hint
 
 
 def complete(names: Callable[[Cairn], Iterable[str]]) -> Callable[[str], list[str]]:
@@ -22,6 +23,12 @@ def complete(names: Callable[[Cairn], Iterable[str]]) -> Callable[[str], list[st
             return []
 
     return matching
+
+
+def check_name(kind: str, name: str, known: Collection[str]) -> None:
+    """Raise Missing for a filter with an unknown name, because its empty list would look like an answer."""
+    if name not in known:
+        raise Missing(f"There is no {kind} {name}{hint(name, known) or '.'}")
 
 
 def setting_names(ctx: typer.Context, incomplete: str) -> list[str]:

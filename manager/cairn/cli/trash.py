@@ -2,20 +2,22 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from datetime import datetime
 from typing import Annotated
 
 import typer
 from rich.table import Table
 
 from cairn import words
-from cairn.cli.command import Wait, Yes, command
+from cairn.cli.command import Wait, Yes, agree, command
 from cairn.cli.config import connect
-from cairn.cli.follow import follow
+from cairn.cli.follow import follow, is_seen
 from cairn.cli.names import complete
 from cairn.cli.show import LISTS, moment, table
 from cairn.client import Cairn
 from cairn.errors import Missing, Refused
-from cairn.models import Run, StoredImage
+from cairn.models import Run, RunState, StoredImage
 
 app = typer.Typer(help="The trash, detached disks and unused images.", no_args_is_help=True)
 Name = Annotated[
@@ -59,6 +61,24 @@ def find(cairn: Cairn, name: str, identity: str, *, trashed: bool) -> StoredImag
     return found[0]
 
 
+def move(cairn: Cairn, image: StoredImage, start: Callable[[StoredImage], Run], *, wait: bool) -> Run:
+    """Move an image into the trash or out of it, and wait until the manager lists it where it is now."""
+
+    def namesakes() -> set[tuple[str, datetime | None]]:
+        return {(one.id, one.trashed) for one in cairn.stored_images() if one.path == image.path}
+
+    def has_moved() -> bool:
+        now = namesakes()
+        # What leaves the trash may be in no list afterwards, and a file has no trash.
+        return (image.id, image.trashed) not in now and bool(image.trashed or image.is_file or now - before)
+
+    before = namesakes()
+    run = follow(cairn, start(image), wait=wait)
+    if wait and run.state == RunState.DONE:
+        is_seen(has_moved)
+    return run
+
+
 @command(app, "list")
 def list_trash() -> list[StoredImage]:
     """List the trash, which nothing empties by itself."""
@@ -76,17 +96,16 @@ def add(image: Name, *, identity: Identity = "", yes: Yes = False, wait: Wait = 
     """Move a detached disk or an unused image to the trash. Without Ceph, an image is deleted instead."""
     cairn = connect()
     found = find(cairn, image, identity, trashed=False)
-    question = f"Without Ceph, images have no trash. Delete {found.name} from all nodes?"
-    if found.is_file and not yes and not typer.confirm(question, err=True):
-        raise Refused("Nothing was changed.")
-    return follow(cairn, cairn.move_to_trash(found), wait=wait)
+    if found.is_file and not yes:
+        agree(f"Without Ceph, images have no trash. Delete {found.name} from all nodes?")
+    return move(cairn, found, cairn.move_to_trash, wait=wait)
 
 
 @command(app, "restore")
 def restore(image: Name, *, identity: Identity = "", wait: Wait = True) -> Run:
     """Return an image from the trash to its pool."""
     cairn = connect()
-    return follow(cairn, cairn.restore_from_trash(find(cairn, image, identity, trashed=True)), wait=wait)
+    return move(cairn, find(cairn, image, identity, trashed=True), cairn.restore_from_trash, wait=wait)
 
 
 @command(app, "delete")
@@ -99,6 +118,6 @@ def delete(image: Name, *, identity: Identity = "", yes: Yes = False, wait: Wait
     if yes and not identity:
         raise Refused(f"Without a question, name exactly what may be deleted: add --id {found.id}.")
     what = f"{found.path} ({words.size(found.size)}, in the trash since {moment(found.trashed)}, ID {found.id})"
-    if not yes and not typer.confirm(f"Delete {what} for good?", err=True):
-        raise Refused("Nothing was changed.")
-    return follow(cairn, cairn.delete_from_trash(found), wait=wait)
+    if not yes:
+        agree(f"Delete {what} for good?")
+    return move(cairn, found, cairn.delete_from_trash, wait=wait)

@@ -7,7 +7,7 @@ from typing import Annotated, Any
 
 import typer
 
-from cairn.cli.command import Yes, command
+from cairn.cli.command import Yes, agree, command
 from cairn.cli.config import connect
 from cairn.cli.show import say
 from cairn.errors import Refused
@@ -75,8 +75,8 @@ def edit(name: Name, *, role: Rank = None, vm: Vms = None, ssh_key: Keys = None,
 @command(users, "remove")
 def remove(name: Name, *, yes: Yes = False) -> None:
     """Remove a user, and end their logins."""
-    if not yes and not typer.confirm(f"Remove {name}?", err=True):
-        raise Refused("Nothing was changed.")
+    if not yes:
+        agree(f"Remove {name}?")
     connect().remove_account(name)
 
 

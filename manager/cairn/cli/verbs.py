@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from inspect import Parameter, Signature
+from inspect import Parameter
 from typing import Annotated, Any
 
 import typer
 
-from cairn.cli.command import Wait, Yes, command
+from cairn.cli.command import Wait, Yes, agree, command, declare
 from cairn.cli.config import connect
 from cairn.cli.follow import follow
 from cairn.cli.names import node_names, vm_names
@@ -37,7 +37,7 @@ def _function(verb: Verb) -> Callable[..., Run]:
 
     def start(*, only_check: bool, assume_yes: bool, follow_run: bool, **answers: Any) -> Run:
         if verb.danger and not (only_check or assume_yes):
-            typer.confirm(f"{verb.title}. {verb.help} Go on?", abort=True, err=True)
+            agree(f"{verb.title}. {verb.help} Go on?")
         given = {name.removesuffix("_"): answer for name, answer in answers.items() if answer is not None}
         cairn = connect()
         run = follow(cairn, cairn.start(verb.name, given, check=only_check), wait=follow_run)
@@ -45,15 +45,8 @@ def _function(verb: Verb) -> Callable[..., Run]:
         return run if verb.role != Role.LOOK or run.state != RunState.DONE or not said else Answer(**dict(run))
 
     own = {"only_check": (Check, False), "assume_yes": (Yes, False), "follow_run": (Wait, True)}
-    vars(start)["__signature__"] = Signature(
-        [
-            *(_parameter(question) for question in verb.questions),
-            *(
-                Parameter(name, Parameter.KEYWORD_ONLY, annotation=kind, default=value)
-                for name, (kind, value) in own.items()
-            ),
-        ]
-    )
+    flags = [Parameter(name, Parameter.KEYWORD_ONLY, annotation=kind, default=on) for name, (kind, on) in own.items()]
+    declare(start, [*map(_parameter, verb.questions), *flags])
     return start
 
 

@@ -10,7 +10,7 @@ from cairn.cli import console
 from cairn.cli.command import Wait, Yes, command
 from cairn.cli.config import connect
 from cairn.cli.follow import consent, follow, power, undeclared
-from cairn.cli.names import VmName, VmNames, node_names, setting_names
+from cairn.cli.names import VmName, VmNames, check_name, node_names, setting_names
 from cairn.cli.settings import read
 from cairn.cli.show import say
 from cairn.models import Edit, Run, RunState, Setting, Vm, VmDetails, VmState
@@ -42,7 +42,11 @@ def list_all(*, node: OnNode = "", state: InState = None, sort: Sort = "name") -
     if (key := sort.removeprefix("-")) not in KEYS:
         advice = hint(key, KEYS) or f"; choose one of {', '.join(KEYS)}."
         raise typer.BadParameter(f"VMs can't be sorted by {key}{advice}", param_hint="--sort")
-    return ordered((vm for vm in connect().vms() if node in ("", vm.node) and state in (None, vm.state)), sort)
+    cluster = connect().state()
+    if node:
+        # A tenant only knows the nodes of their VMs.
+        check_name("node", node, {one.name for one in cluster.nodes} | {vm.node or "" for vm in cluster.vms})
+    return ordered((vm for vm in cluster.vms if node in ("", vm.node) and state in (None, vm.state)), sort)
 
 
 @command(app, "show")

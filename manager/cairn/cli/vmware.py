@@ -7,12 +7,11 @@ from typing import Annotated
 
 import typer
 
-from cairn.cli.command import Yes, command
+from cairn.cli.command import Yes, agree, command
 from cairn.cli.config import connect
 from cairn.cli.follow import follow
 from cairn.cli.show import Answer, say
 from cairn.cli.users import secret
-from cairn.errors import Refused
 from cairn.models import Run, RunState
 
 app = typer.Typer(
@@ -66,6 +65,6 @@ def import_vms(server: Server, words: Choices = None, *, check: Check = False, y
     if check:
         return Answer(**dict(checked))
     say(checked.table)
-    if not yes and not typer.confirm("Shut them down, and import them?", err=True):
-        raise Refused("Nothing was changed.")
+    if not yes:
+        agree("Shut them down, and import them?")
     return follow(cairn, cairn.start("import_vmware", answers))

@@ -11,7 +11,7 @@ from __future__ import annotations
 import os
 import time
 from argparse import Namespace
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from concurrent.futures import Future
 from contextlib import closing
 from dataclasses import asdict
@@ -210,9 +210,18 @@ def task_lines(found: list[Object]) -> list[str]:
     return table("VM,Task,Who,Node,Since,State", rows)
 
 
+def check_names(kind: str, names: Iterable[str], known: list[Object]) -> None:
+    """Raise ResourceError for a filter with an unknown name, because its empty list would look like an answer."""
+    if unknown := sorted(set(names) - {one["name"] for one in known}):
+        raise ResourceError(f"There is no {kind} {', '.join(unknown)}; see 'cairn {kind.lower()} list'.", code=REFUSED)
+
+
 def list_vms(given: Namespace) -> Answer:
     """List the VMs."""
-    vms = [one for one in warned().vms() if given.node in (None, one["node"]) and given.state in (None, one["state"])]
+    picture = warned()
+    if given.node is not None:
+        check_names("node", [given.node], picture.nodes())
+    vms = [one for one in picture.vms() if given.node in (None, one["node"]) and given.state in (None, one["state"])]
     rows = [(vm["name"], vm["state"], vm["node"], vm["vcpus"], vm["memory"] and human(vm["memory"])) for vm in vms]
     return Answer(vms, table("VM,State,Node,CPUs,Memory", rows))
 
@@ -226,6 +235,8 @@ def list_nodes(_given: Namespace) -> Answer:
 def list_tasks(given: Namespace) -> Answer:
     """List what works on VMs now, and what waits for that."""
     found = [one for one in tasks() if given.vm in (None, *one["vms"])]
+    if given.vm is not None and not found:
+        check_names("VM", [given.vm], warned().vms())
     return Answer(found, task_lines(found))
 
 

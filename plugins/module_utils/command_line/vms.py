@@ -23,7 +23,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.command_line.common impo
     table,
     user_name,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.command_line.show import node_of, uri_of
+from ansible_collections.cairn.hci.plugins.module_utils.command_line.show import check_names, node_of, uri_of, warned
 from ansible_collections.cairn.hci.plugins.module_utils.look.health import listed
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.call import migrate_vms
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.migration import Migrations
@@ -89,6 +89,9 @@ def console(given: Namespace) -> Answer:
 def list_snapshots(given: Namespace) -> Answer:
     """List snapshots, with the space that each holds."""
     found = [one for vm in listed(SnapshotsByVm(options()), given.vms or None) for one in vm["snapshots"]]
+    # A VM that was removed may have left its snapshots.
+    if others := set(given.vms or ()) - {one["vm"] for one in found}:
+        check_names("VM", others, warned().vms())
     rows = [
         (one["vm"], one["name"], one["at"][:16].replace("T", " "), human(one["held"]), one["reason"] or one["kind"])
         for one in found

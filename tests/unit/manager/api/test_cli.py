@@ -16,10 +16,11 @@ from hashlib import sha256
 from pathlib import Path
 
 import pytest
-from cairn.cli import main
+import typer
+from cairn.cli import build, main
 from cairn.cli.show import out, show
 from cairn.client import Cairn
-from cairn.models import OtherPool, RunState, State
+from cairn.models import OtherPool, RunState, State, StoredImage
 from rich.console import Console
 
 from ..demo.manager import TOKEN
@@ -72,18 +73,19 @@ def test_a_receiver_that_refuses_the_test_fails_the_command(cairn: Run, monkeypa
 
 
 def test_a_file_becomes_an_image_or_a_vm(cairn: Run, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("cairn.cli.images.PATIENCE", -1)
+    monkeypatch.setattr("cairn.cli.follow.EFFECT_SECONDS", -1)
     file = tmp_path / "Old Box.raw"
     assert cairn("image", "add", str(file))[0] == 3
     file.write_bytes((bytes(510) + b"\x55\xaa").ljust(2 << 20, b"\0"))
     assert "has the checksum" in cairn("image", "add", str(file), "--checksum", "0" * 64)[2]
     assert "answers 404" in cairn("image", "add", "http://127.0.0.1/a.iso")[2]
     assert "memroy" in cairn("vm", "import", "box", str(file), "memroy=2GiB")[2]
-    assert "Choose a network" in cairn("vm", "import", "box", str(file))[2]
+    assert re.search("To try again.*Choose a network", cairn("vm", "import", "box", str(file))[2], re.DOTALL)
     upload = json.loads(cairn("image", "uploads", "--json")[1])[0]["id"]
     code, _output, said = cairn("vm", "import", "box", upload, "network==lan", "vcpus=3", "--yes")
     assert (code, "vm_vcpus: 3" in said) == (0, True)
-    assert cairn("image", "add", upload, "--yes")[0] == 0
+    code, _output, said = cairn("image", "add", upload, "--yes")
+    assert (code, "again" in said) == (0, False)
     assert "old_box" in cairn("image", "list")[1]
     assert cairn("image", "remove", "old_box", "--yes")[0] == cairn("image", "discard", upload)[0] == 0
 
@@ -102,7 +104,8 @@ def test_vms_of_vcenter_are_checked_before_they_are_imported(cairn: Run, monkeyp
     assert (run["check"], {key: run["answers"][key] for key in wanted}) == (False, wanted)
 
 
-def test_the_trash(cairn: Run) -> None:
+def test_the_trash(cairn: Run, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("cairn.cli.follow.EFFECT_SECONDS", -1)
     assert re.search(r"vms/ci9.disk0 +5e3a1f6b8b45 +ci9 +40 GiB", cairn("trash", "list")[1])
     assert "db1.disk0 and" in cairn("trash", "unused")[1]
     assert "is not in the trash" in cairn("trash", "delete", "old1.disk0")[2]
@@ -113,6 +116,48 @@ def test_the_trash(cairn: Run) -> None:
         (("delete", "ci9.disk0", "--id", "5e3a1f6b8b45", "--yes"), "5e3a1f6b8b45"),
     ):
         assert json.loads(cairn("trash", *words, "--json")[1])["answers"]["id"] == number
+
+
+def test_the_trash_has_an_image_as_soon_as_the_command_ends(cairn, monkeypatch):
+    """The nodes report the pool first, and then the trash."""
+    disk = StoredImage(pool="vms", name="old1.disk0", id="1f07a2c4d9e1")
+    trashed = disk.model_copy(update={"trashed": datetime.now(UTC)})
+    lists = iter([[disk], [disk], [disk], [], [], []])
+    monkeypatch.setattr("cairn.cli.follow.LOOK_SECONDS", 0)
+    monkeypatch.setattr(Cairn, "stored_images", lambda _cairn: next(lists, [trashed]))
+    monkeypatch.setattr(Cairn, "move_to_trash", lambda *_other: runs()["old0"])
+    assert cairn("trash", "add", "old1.disk0")[0] == 0
+    assert "old1.disk0" in cairn("trash", "list")[1]
+
+
+@pytest.mark.parametrize("typed", ["n\n", ""])
+@pytest.mark.parametrize("line", ["vm edit web1 vm_vcpus=3", "run rollback --vm web1 --snapshot a", "user remove ops2"])
+def test_no_is_a_refusal_and_leaves_nothing(cairn, monkeypatch, line, typed):
+    monkeypatch.setattr(sys, "stdin", io.StringIO(typed))
+    code, _output, said = cairn(*line.split())
+    assert (code, said.endswith("Nothing was changed.\n")) == (3, True)
+    changes = json.loads(cairn("changes", "list", "--json")[1])
+    assert {one["state"] for one in changes if one["title"].endswith("→ 3")} <= {"discarded"}
+
+
+def filters(group, words):
+    """Yield each option with a text of the commands that list something and need no argument."""
+    for name, one in group.commands.items():
+        if hasattr(one, "commands"):
+            yield from filters(one, [*words, name])
+        elif one.help.startswith("List") and not any(each.required for each in one.params):
+            options = [each.opts[0] for each in one.params if each.param_type_name == "option" and not each.is_flag]
+            yield from ([*words, name, option] for option in options if option != "--text")
+
+
+def test_every_filter_refuses_a_name_that_does_not_exist(cairn):
+    found = [*filters(typer.main.get_command(build([])), []), ["run", "snapshots", "--vms"]]
+    assert ["vm", "list", "--node"] in found
+    for words in found:
+        code, output, said = cairn(*words, "nod1")
+        assert (code in (2, 3), output, bool(said)) == (True, "", True), words
+    assert "did you mean node1?" in cairn("vm", "list", "--node", "nod1")[2]
+    assert cairn("vm", "list", "--node", "node1")[0] == cairn("runs", "list", "--who", "ops1", "--text", "zz")[0] == 0
 
 
 def test_what_a_vm_can_be_restored_from(cairn: Run) -> None:
@@ -253,9 +298,14 @@ def read_to(terminal: int, text: bytes) -> None:
 
 
 def test_a_console_in_the_terminal(server: Server) -> None:
+    use_console("cairn", server)
+
+
+def use_console(program: Path | str, server: Server) -> None:
+    """Type into the console of web1, and leave it."""
     ours, theirs = pty.openpty()
     environment = os.environ | server.environment
-    with subprocess.Popen(["cairn", "vm", "console", "web1"], env=environment, stdin=theirs, stdout=theirs) as process:
+    with subprocess.Popen([program, "vm", "console", "web1"], env=environment, stdin=theirs, stdout=theirs) as process:
         # So that reading fails if the program ends.
         os.close(theirs)
         read_to(ours, b"web1 login: ")

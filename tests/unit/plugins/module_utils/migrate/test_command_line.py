@@ -101,6 +101,16 @@ def test_the_status_and_the_tasks_say_what_waits(cairn, living):
     assert cairn("tasks --vm b")[1] == "There is none.\n"
 
 
+@pytest.mark.parametrize("line", ["vm list --node {}", "tasks --vm {}", "run snapshots --vms a,{}"])
+def test_a_filter_refuses_a_name_that_does_not_exist(cairn, monkeypatch, line):
+    monkeypatch.setattr(vms, "SnapshotsByVm", dict)
+    monkeypatch.setattr(vms, "listed", lambda *_other: [])
+    status, output, errors = cairn(line.format("nod1"))
+    assert (status, output) == (3, "")
+    assert re.fullmatch(r"There is no (node|VM) nod1; see 'cairn (node|vm) list'.\n", errors)
+    assert cairn(line.format("node3" if "node" in line else "pinned"))[0] == 0
+
+
 def test_a_task_of_another_day_has_its_date():
     task = {"vms": {"a": "backup"}, "by": "alice", "node": "node2", "waits": ""}
     _titles, old, new = show.task_lines([task | {"since": time.time() - age} for age in (2 * 86400, 0)])
