@@ -126,7 +126,7 @@ CASES: dict[str, tuple[str, list[Edit], list[str]]] = {
     "no template from a form": (
         "vms:\n  hosts:\n    web1:\n",
         edit(vm_user_data={"motd": "{{ lookup('pipe', 'id') }}"}),
-        ["-    web1:", "+    web1: {vm_user_data: {motd: !unsafe \"{{ lookup('pipe', 'id') }}\"}}"],
+        ["+      vm_user_data: {motd: !unsafe \"{{ lookup('pipe', 'id') }}\"}"],
     ),
     "no template with marks of its own": (
         "vms:\n  hosts:\n    web1:\n",
@@ -172,7 +172,7 @@ CASES: dict[str, tuple[str, list[Edit], list[str]]] = {
     "the first one": (
         "vms:\n  vars: {vm_vcpus: 2}\n",
         NEW,
-        ["+  hosts: {web9: {ansible_host: 192.0.2.9, vm_disks: [{size: 9GiB}]}}"],
+        ["+  hosts:", "+    web9: {ansible_host: 192.0.2.9, vm_disks: [{size: 9GiB}]}"],
     ),
     "removed": (
         "web:\n  hosts: {web1: , web2: }\nvms:\n  hosts:\n    web1:\n      vm_vcpus: 2\n    web2:\n",

@@ -67,14 +67,14 @@ class Outline:
         }
 
     def for_editor(self, edits: Sequence[Edit]) -> dict[str, Shortened]:
-        """Return them with the edited VMs, and the last ones of their groups, whose style the editor follows."""
-        hosts, joined = {edit.host for edit in edits}, {edit.group for edit in edits if edit.new}
+        """Return them with the edited VMs, and the last ones of all groups.
+
+        The editor follows their style. And it appends after the last entry that it sees, so none may be missing there.
+        """
         last: dict[object, str] = {}
         for name, one in self.cuts.items():
-            groups = {part.group for part in one.parts if part.host in hosts}
-            near = (part for part in one.parts if part.host and (part.group in groups or part.group[-2] in joined))
-            last |= {(name, part.group, part.has_settings): part.host for part in near}
-        return self.shortened({*hosts, *last.values()})
+            last |= {(name, part.group, part.has_settings): part.host for part in one.parts if part.host}
+        return self.shortened({*(edit.host for edit in edits), *last.values()})
 
     def after(self, before: Mapping[str, Shortened], written: Mapping[str, str | None]) -> Outline | None:
         """Return it with the files that the editor has written from some excerpts; None if that's impossible."""

@@ -28,8 +28,8 @@ def opposite(edits: Sequence[Edit], before: Declared) -> Iterator[Edit]:
         names = own if edit.remove else edit.settings
         # A VM is started or stopped by its value, which may come from a group.
         settings = {name: values.get(name) if name in {*own, "vm_power"} else None for name in names}
-        whole = edit.whole_group
-        yield Edit(host=edit.host, settings=settings, new=edit.remove, group=edit.group, whole_group=whole)
+        whole, group = edit.whole_group, edit.group if edit.remove else "vms"
+        yield Edit(host=edit.host, settings=settings, new=edit.remove, group=group, whole_group=whole)
 
 
 def drops_later(edits: Sequence[Edit], then: Declared, now: Declared) -> bool:

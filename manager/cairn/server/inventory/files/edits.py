@@ -198,13 +198,22 @@ class Editor:
             self.change(self.file_for("host_vars", edit.host), name, edit.host, [Step("put", (name,), value)])
 
     def _members(self, group: str) -> Place:
-        """Return where the new hosts of a group go: where most of its others are."""
+        """Return where the new hosts of a group go: where most of its others are, or else beside its settings."""
         if places := self.layout.members.get(group):
             return max(reversed(places), key=lambda one: len(self.layout.keys(one)) + self.layout.left_out.get(one, 0))
+        if entries := [one for one in self.layout.entries_of(group) if self.is_unshared(one)]:
+            entry = max(entries, key=lambda one: len(self.layout.keys(one)))
+            return Place(entry.file, (*entry.path, "hosts"))
         having = [file for file in self.ini_hosts if group in ini.groups(self.layout.read(file))]
         outside = [file for file in self.layout.outside if is_source(file, self.layout.inventory)]
         files = [*having, *self.yaml_sources, *self.ini_hosts, *self.layout.sources(), *outside, self.layout.inventory]
         return Place(files[0], (group, "hosts"))
+
+    def is_unshared(self, group: Place) -> bool:
+        """Whether the entry of a group has no anchor, and is no reference, so that no other group gets its hosts."""
+        document = self.layout.document(group.file)
+        found = document.pair(group.path) if document else None
+        return bool(document and found and not document.text.startswith("&", found[1].start_mark.index))
 
     def _is_block(self, place: Place) -> bool:
         """Whether the last host with settings has a line for each."""

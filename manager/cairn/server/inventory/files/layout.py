@@ -40,12 +40,12 @@ class Listed:
         self.hosts: dict[str, list[Place]] = defaultdict(list)
         self.members: dict[str, list[Place]] = defaultdict(list)
         self.variables: dict[str, list[Place]] = defaultdict(list)
-        self.groups: set[str] = set()
+        self.groups: dict[str, list[Place]] = defaultdict(list)
 
     def add_group(self, document: Document, group: Place, node: yaml.Node) -> None:
         """Note a group with its hosts and children."""
         file, path, name = group.file, group.path, str(group.path[-1])
-        self.groups.add(name)
+        self.groups[name].append(group)
         for part, found in (("hosts", self.members), ("vars", self.variables)):
             if document.entries(node, part):
                 found[name].append(Place(file, (*path, part), name))
@@ -86,6 +86,10 @@ class Layout:
     def members(self) -> dict[str, list[Place]]:
         """Where each group lists its hosts."""
         return self._listed.members
+
+    def entries_of(self, group: str) -> list[Place]:
+        """Return the places that name a group."""
+        return self._listed.groups.get(group, [])
 
     def sources(self) -> list[str]:
         """Return the inventory's file, or those in its folder."""

@@ -28,6 +28,8 @@ def objection(edit: Edit, declared: Declared, renamed: str = "") -> str:
     if not edit.new:
         if host in declared.groups or not declared.variables(host):
             raise Missing(f"The inventory has no VM or node {host}.")
+        if edit.group != "vms" and host not in declared.groups.get(edit.group, ()):
+            return f"{host} is not in {edit.group}, and only a new host gets a group here; move it with git."
         return ""
     if not NAME.fullmatch(host):
         return f"{host!r} is not a name for a host; use up to 250 letters, digits, dots, hyphens and underscores."

@@ -19,6 +19,7 @@ from cairn.server.inventory.files.document import CannotEdit, Document, Path, is
 TEMPLATE = re.compile(r"\{[{%#]|\A#jinja2:")
 # What YAML takes for a line break, or doesn't allow in a file.
 UNPRINTABLE = re.compile("[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]")
+NOTHING = re.compile(r"\s*(\{\s*\}|~|null)?")
 REST_OF_LINE = re.compile(r"[ \t,]*(#.*|\r)?(\n|\Z)")
 
 
@@ -84,7 +85,8 @@ def put(document: Document, path: Path, value: Any, *, block: bool = False) -> S
     if len(path) == 1 and (document.root is None or is_empty(document.root)):
         text = document.text
         separator = "" if not text or text.endswith("\n") else document.newline
-        return Splice(len(text), len(text), f"{separator}{_entry(document, path[0], value)}{document.newline}")
+        lines = _lines(document, {path[0]: value}, "").removeprefix(document.newline)
+        return Splice(len(text), len(text), f"{separator}{lines}{document.newline}")
     above = document.pair(path[:-1])
     if above is None:
         return put(document, path[:-1], {path[-1]: value}, block=block)
@@ -94,11 +96,21 @@ def put(document: Document, path: Path, value: Any, *, block: bool = False) -> S
         return Splice(start, end, f"{{<<: {document.text[start:end]}, {_entry(document, path[-1], value)}}}")
     found = document.pair(path)
     if found:
-        return _overwrite(document, *found, write(document, value))
+        filled = _is_listing(path[-1], value) and _fill(document, path, value)
+        return filled or _overwrite(document, *found, write(document, value))
+    return _put_new(document, above, path, value, block=block)
+
+
+def _put_new(
+    document: Document, above: tuple[yaml.Node | None, yaml.Node], path: Path, value: Any, *, block: bool
+) -> Splice:
+    """Add a key to a dictionary, which may be empty or null."""
+    (key, parent), first = above, {path[-1]: value}
+    needs_lines = len(path) > 1 and (_is_listing(path[-2], first) or (block and is_empty(parent)))
+    if needs_lines and (filled := _fill(document, path[:-1], first)):
+        return filled
     if is_empty(parent):
-        holder = document.pair(path[:-2]) if block else None
-        within = not holder or not isinstance(holder[1], yaml.MappingNode) or holder[1].flow_style
-        return _fill(document, key, parent, {path[-1]: value}, flow=bool(within))
+        return _overwrite(document, key, parent, write(document, first))
     if not isinstance(parent, yaml.MappingNode):
         raise CannotEdit(parent, "this is no dictionary.")
     return _insert(document, parent, path, value, block)
@@ -112,17 +124,36 @@ def _overwrite(document: Document, key: yaml.Node | None, node: yaml.Node, new: 
     return Splice(start, end, new if not start or before.isspace() or before in ("[", "{") else f" {new}")
 
 
-def _fill(document: Document, key: yaml.Node | None, node: yaml.Node, value: dict[Any, Any], *, flow: bool) -> Splice:
-    """Give an empty entry, such as "web1:", its first values."""
-    start, end = document.span(key, node)
-    if flow or key is None or document.text[start:end].strip():
-        return _overwrite(document, key, node, write(document, value))
-    indent = " " * (key.start_mark.column + 2)
-    return Splice(document.line_end(end), document.line_end(end), _lines(document, value, indent))
+def _is_listing(key: str | int, value: Any) -> bool:
+    """Whether a value has named things, such as hosts or images. Each needs a line, or their changes would conflict."""
+    if not value or not isinstance(value, dict):
+        return False
+    return key == "hosts" or all(isinstance(item, dict) for item in value.values())
 
 
-def _lines(document: Document, value: dict[Any, Any], indent: str) -> str:
-    return "".join(f"{document.newline}{indent}{_entry(document, name, item)}" for name, item in value.items())
+def _fill(document: Document, path: Path, value: dict[Any, Any]) -> Splice | None:
+    """Give an empty entry, such as "web1:" or "hosts: {}", a line for each value; None if it can't have lines."""
+    found, holder = document.pair(path), document.pair(path[:-1])
+    if not found or not found[0] or not holder or not isinstance(holder[1], yaml.MappingNode) or holder[1].flow_style:
+        return None
+    start, end = document.span(*found)
+    if not NOTHING.fullmatch(document.text, start, end):
+        return None
+    lines = _lines(document, value, " " * (found[0].start_mark.column + 2))
+    return Splice(
+        document.blank_start(start), document.line_end(end), document.text[end : document.line_end(end)] + lines
+    )
+
+
+def _lines(document: Document, value: dict[Any, Any], indent: str, *, block: bool = False) -> str:
+    """Return a line for each key. With `block`, a dictionary among the values has one for each of its keys, too."""
+    lines = []
+    for name, item in value.items():
+        if _is_listing(name, item) or (block and isinstance(item, dict) and item):
+            lines.append(f"{write(document, name)}:{_lines(document, item, indent + '  ')}")
+        else:
+            lines.append(_entry(document, name, item))
+    return "".join(f"{document.newline}{indent}{line}" for line in lines)
 
 
 def _insert(document: Document, parent: yaml.MappingNode, path: Path, value: Any, block: bool) -> Splice:
@@ -137,9 +168,7 @@ def _insert(document: Document, parent: yaml.MappingNode, path: Path, value: Any
         return Splice(end, end, f",{space}{entry}", path)
     end = document.line_end(end)
     indent = " " * parent.value[0][0].start_mark.column
-    if block and isinstance(value, dict) and value:
-        entry = f"{write(document, path[-1])}:{_lines(document, value, indent + '  ')}"
-    return Splice(end, end, f"{document.newline}{indent}{entry}", path)
+    return Splice(end, end, _lines(document, {path[-1]: value}, indent, block=block), path)
 
 
 def drop(document: Document, path: Path) -> Splice | None:
