@@ -133,6 +133,13 @@
     state: absent
   loop: [/etc/pki/libvirt, /etc/pki/qemu, /etc/pki/CA/cacert.pem, /var/lib/cairn-inventory, /etc/cairn/addresses.json, /etc/cairn/pools.json]
 
+- name: Disable cairn-settle.timer
+  ansible.builtin.systemd_service:
+    name: cairn-settle.timer
+    state: stopped
+    enabled: false
+  when: ansible_facts.cairn_node.services['cairn-settle.timer'].running
+
 - name: Stop cairn-guard, which would keep asking an external Ceph, or the others' etcd
   ansible.builtin.systemd_service:
     name: cairn-guard.service

@@ -44,6 +44,10 @@ class Ioctx(Opened):
             raise rados.ObjectNotFound(f"no object {key}")
         return 0, None
 
+    def get_last_version(self) -> int:
+        """Nobody else writes."""
+        return 1
+
     def lock_exclusive(self, key: str, name: str, cookie: str, *_more: Any) -> None:
         """Nobody else has it."""
 

@@ -58,7 +58,7 @@ CONTROLLER = (
     {"plugin_utils/adoption", "plugin_utils/work", "plugin_utils/xcp"},
     {"action", "callback", "filter", "inventory", "lookup", "vars"},
 )
-KNOW_ALL_POOLS = ("assignment", "images", "parts", "places", "storage")
+KNOW_ALL_POOLS = ("assignment", "creation", "disposal", "images", "parts", "places", "storage")
 # Ceph itself: our code for it, its bindings, and the connection behind the pools.
 CEPH = re.compile(
     r"module_utils\.(ceph|rbd|osd|pools\.ceph|store\.ceph\w*)[ .]|^ *import (rados|rbd)\b|storage\.(ceph|cluster)\b"

@@ -60,6 +60,10 @@ NEEDS_RESET = "Resetting the Virtual Machine is required"
 BEFORE_REASON = re.compile(r"^.*?\b(?:qemu-system-\w+|kvm): (?:-(?P<option>[\w-]+) (?:\{.*?\}|\S+): )?")
 
 
+# That of the VMs' records (operations/records.py).
+RECORDS = "cairn.records"
+# In the metadata of a guest whose disk is being switched (libvirt/arrival.py).
+SWITCHING = "urn:cairn:switching"
 T = TypeVar("T")
 
 
@@ -202,17 +206,34 @@ def check_custody(records: Callable[[str, str, tuple[str, ...]], dict[str, str]]
             raise Failure(reason)
 
 
+def check_work(records: Callable[[str, str, tuple[str, ...]], dict[str, str]], name: str) -> str:
+    """Raise Failure if work on a VM has left its disks half changed. Return a definition that work has replaced."""
+    if "work" not in json.loads(records(settings()["pool"], RECORDS, (name,)).get(name, "{}")):
+        return ""
+    try:
+        with library("store.opener").open_store(STORE_SECONDS) as store:
+            return str(library("operations.work").count_start(store, name))
+    except library("resource").ResourceError as error:
+        raise Failure(str(error)) from error
+
+
+def permitted(records: Callable[[str, str, tuple[str, ...]], dict[str, str]], name: str) -> tuple[str, str]:
+    """Return the same as `definition` for a VM that may start here. Work writes the registry before it ends."""
+    check_custody(records, name)
+    newer = check_work(records, name)
+    xml, cpu = definition(records, name)
+    return newer or xml, cpu
+
+
 def start(name: str) -> int:
     """Start the guest from the registry."""
     until = deadline()
     check_second_cluster(name)
     if etcd.in_use():
-        check_custody(records_in_etcd, name)
-        xml, cpu = definition(records_in_etcd, name)
+        xml, cpu = permitted(records_in_etcd, name)
     else:
         with ceph_disks.client(STORE_SECONDS) as ceph:
-            check_custody(partial(ceph_disks.records, ceph), name)
-            xml, cpu = definition(partial(ceph_disks.records, ceph), name)
+            xml, cpu = permitted(partial(ceph_disks.records, ceph), name)
             take_disks(ceph, name, ceph_disks.written_images(xml))
     connection = connect(until)
     if guest(connection, name) is None:
@@ -270,6 +291,10 @@ def ask_to_stop(name: str) -> None:
             # Or it would go on running on the target of its migration.
             domain.abortJob()
         if domain.state()[0] == libvirt.VIR_DOMAIN_PAUSED and not is_copy(domain):
+            if SWITCHING in domain.XMLDesc():
+                # What it wrote while it shuts down would go to a disk that its definition doesn't have.
+                domain.destroy()
+                return
             domain.resume()
         wake(domain)
         domain.shutdown()

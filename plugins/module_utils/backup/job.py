@@ -25,7 +25,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.save import Conte
 from ansible_collections.cairn.hci.plugins.module_utils.backup.served import ServedDisks, is_served, served_disks
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
 from ansible_collections.cairn.hci.plugins.module_utils.formats import versioned
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import hardware_of
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.pull import end_backup
+from ansible_collections.cairn.hci.plugins.module_utils.operations import work
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import TIMER_SECONDS, Busy, claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pools import chunks
@@ -33,6 +36,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.names import BACKU
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots, refuse_unfinished
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.still import release_now
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import remove_snapshots, take
 
 # Days after which a VM is read as a whole, so that an error in a difference is not inherited for ever. VMs take turns.
@@ -43,6 +47,17 @@ BY = "cairn-backup"
 def claim_snapshots(name: str) -> AbstractContextManager[None]:
     """Have a VM for taking or removing snapshots. Raise Busy if that is not possible in a moment."""
     return claim({name: Operation.SNAPSHOT}, by=BY, seconds=TIMER_SECONDS)
+
+
+def settle(finder: VmFinder, note: work.Note) -> None:
+    """End what an interrupted backup has begun in QEMU, and remove its snapshot. The repository has all or nothing."""
+    with claim_snapshots(note.vm):
+        vm = finder.find([note.vm]).get(note.vm)
+        if vm is not None and vm.domain is not None:
+            release_now(vm)
+            with explained(f"domain {vm.name}"):
+                end_backup(vm.domain)
+        remove_snapshots(finder.storage, note.vm, [note.subject], finder)
 
 
 class VmBackup:
@@ -60,9 +75,11 @@ class VmBackup:
         `points` are those that it has, if the caller knows them. Raise Busy if another operation has the VM.
         """
         with claim({name: Operation.BACKUP}, by=BY, seconds=TIMER_SECONDS):
-            return self.back_up(name, requested=requested, points=points)
+            note = work.Note(name, work.Job.BACKUP, work.Hold.NOTHING, subject=datetime.now(UTC).strftime(BACKUP_NAME))
+            with work.doing(self.finder.store, [note]):
+                return self.back_up(name, note.subject, requested=requested, points=points)
 
-    def back_up(self, name: str, *, requested: bool, points: list[Object] | None) -> list[Object]:
+    def back_up(self, name: str, snapshot: str, *, requested: bool, points: list[Object] | None) -> list[Object]:
         """Take a snapshot and read it. Only the first keeps migrations and changes away."""
         points = self.restic.points(name) if points is None else points
         last = self.last(name, points)
@@ -73,7 +90,6 @@ class VmBackup:
             if is_served(self.finder.storage, vm):
                 return [*points, self.back_up_served(vm, last, claimed, requested=requested)]
             self.tidy(name, keep=last["snapshot"] if last else None)
-            snapshot = datetime.now(UTC).strftime(BACKUP_NAME)
             record = take(self.finder, vm, snapshot, kind=BACKUP, by=BY)
         try:
             parent = parent_of(name, last)

@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The copy of a guest on the target of a migration, which is not the guest until the source has given it up.
 
-It stays paused, and has a mark in its metadata, which the agent ocf:cairn:vm also knows.
+It stays paused, and has a mark in its metadata, which the agent ocf:cairn:vm also knows. So has a guest while it
+switches to a disk that has moved.
 
 Private to the collection.
 """
@@ -23,6 +24,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Resource
 NAMESPACE = "urn:cairn:migration"
 # In the mark of a copy from another cluster. It shares no volume with its source, and waits for as long as it takes.
 FOREIGN = 'source="another cluster"'
+# The mark of a guest whose QEMU may have another disk than its definition. It works without the store, whose silence
+# is what keeps a move in that state.
+SWITCHING = "urn:cairn:switching"
 
 
 def marked(xml: str, *, running: bool, disks: str = "", foreign: bool = False) -> str:
@@ -76,7 +80,32 @@ def resume_guest(domain: Any) -> None:
     """Resume a paused domain. Raise ResourceError for a copy, because the guest would then run twice."""
     if is_arriving(domain):
         raise ResourceError(f"{domain.name()} is being migrated, so it is not resumed; try again after that.")
+    if is_switching(domain):
+        raise ResourceError(f"{domain.name()} is not resumed before its disk has moved; try again in a minute.")
     domain.resume()
+
+
+def is_switching(domain: Any) -> bool:
+    """Whether the move of a disk has paused a guest. What it wrote now would be lost at its next start."""
+    return bool(domain.state()[0] == binding().VIR_DOMAIN_PAUSED and SWITCHING in domain.XMLDesc())
+
+
+def begin_switch(domain: Any) -> None:
+    """Mark a guest, and pause it."""
+    libvirt = binding()
+    kind, live = libvirt.VIR_DOMAIN_METADATA_ELEMENT, libvirt.VIR_DOMAIN_AFFECT_LIVE
+    domain.setMetadata(kind, "<switching/>", "move", SWITCHING, live)
+    if domain.state()[0] == libvirt.VIR_DOMAIN_RUNNING:
+        domain.suspend()
+
+
+def end_switch(domain: Any, *, resume: bool) -> None:
+    """Undo that, if it was done."""
+    libvirt = binding()
+    if SWITCHING in domain.XMLDesc():
+        if resume and domain.state()[0] == libvirt.VIR_DOMAIN_PAUSED:
+            domain.resume()
+        domain.setMetadata(libvirt.VIR_DOMAIN_METADATA_ELEMENT, None, None, SWITCHING, libvirt.VIR_DOMAIN_AFFECT_LIVE)
 
 
 def admit(domain: Any, *, running: bool) -> None:

@@ -444,10 +444,10 @@ class Normaliser:
         fresh = {"format": "qcow2" if source.get("file", "").endswith(".qcow2") else "raw"}
         return fresh | ({} if now else self.new_disk(item)) | item
 
-    @staticmethod
-    def new_disk(item: Object) -> Object:
-        """The defaults of a new disk."""
-        cache = "writeback" if "image" in item else "none" if "device" in item else "default"
+    def new_disk(self, item: Object) -> Object:
+        """The defaults of a new disk. One that could move out of Ceph while it is in use would keep its cache mode."""
+        in_ceph = "none" if self.common.get("pools") else "writeback"
+        cache = in_ceph if "image" in item else "none" if "device" in item else "default"
         return {
             "bus": "virtio",
             "cache": cache,

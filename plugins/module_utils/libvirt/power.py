@@ -13,7 +13,7 @@ from typing import Any
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import LOOK, wait
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import is_arriving, resume_guest
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import is_arriving, is_switching, resume_guest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import child
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import CDROM_ALIAS, source_of
@@ -123,7 +123,7 @@ class Guest:
         """Ask the guest to shut down; a paused one is resumed first."""
         try:
             state = self.state()
-            if state == self.libvirt.VIR_DOMAIN_CRASHED:
+            if state == self.libvirt.VIR_DOMAIN_CRASHED or is_switching(self.domain):
                 self.domain.destroy()
                 return
             if is_arriving(self.domain):

@@ -82,6 +82,7 @@ SERVICES = (
     "cairn-restore-proof.timer",
     "cairn-restore.socket",
     "cairn-schedule.timer",
+    "cairn-settle.timer",
     "cairn-stored.service",
     "chrony.service",
     "corosync.service",

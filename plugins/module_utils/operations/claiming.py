@@ -9,11 +9,16 @@ Private to the collection. Programs on the nodes use it without Ansible.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from contextvars import ContextVar
 
 from ansible_collections.cairn.hci.plugins.module_utils.operations import stamps
-from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim, is_covered
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import (
+    Unfinished,
+    claim,
+    interrupted,
+    is_covered,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation, covers
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, Resource, warn
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent
@@ -84,7 +89,16 @@ class ClaimsFirst(Claiming):
         """Wait for the VMs, and connect."""
         if not self.check_mode:
             self.take_claims(self.operations())
+        else:
+            self.refuse_interrupted(self.operations())
         super().open()
+
+    def refuse_interrupted(self, vms: Mapping[str, Operation]) -> None:
+        """Raise Unfinished if interrupted work is in the way. Nothing can be predicted until that is settled."""
+        with suppress(StoreSilent), open_store() as store:
+            for note in interrupted(store, vms) if store else ():
+                if note.holds_back(vms[note.vm]):
+                    raise Unfinished(note)
 
 
 class ClaimsChanged(Claiming):

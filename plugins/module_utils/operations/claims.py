@@ -14,11 +14,14 @@ from __future__ import annotations
 import os
 import time
 import uuid
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
+from contextvars import ContextVar
 from dataclasses import asdict, dataclass, fields, replace
+from functools import partial
 from threading import Event, Thread
 
+from ansible_collections.cairn.hci.plugins.module_utils.operations import work
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import (
     Meeting,
     Operation,
@@ -45,6 +48,8 @@ WAITS_FOR = "Waits for "
 WAIT_SECONDS, SILENCE_SECONDS = 6 * 3600.0, 60.0
 # How long a timer waits before it postpones its work: enough for another's snapshot.
 TIMER_SECONDS = 5.0
+# How long an operation waits until interrupted work is finished or undone.
+SETTLE_SECONDS = 120.0
 
 
 class Busy(ResourceError):
@@ -56,6 +61,17 @@ class Busy(ResourceError):
         """Keep the reason."""
         super().__init__(message)
         self.reason = reason
+
+
+class Unfinished(Busy):
+    """Work on the VM was interrupted, and is not settled."""
+
+    code = "unfinished"
+
+    def __init__(self, note: work.Note) -> None:
+        """Keep the note."""
+        super().__init__(note.sentence(), note.title)
+        self.note = note
 
 
 @dataclass(frozen=True)
@@ -100,6 +116,16 @@ def read_entries(store: Store) -> list[Entry]:
 def under_way(store: Store) -> list[Entry]:
     """Return the operations that have VMs or wait for them, the oldest first."""
     return [one for one in read_entries(store) if not (one.is_old() or one.is_orphan())]
+
+
+def interrupted(store: Store, vms: Collection[str] | None = None) -> list[work.Note]:
+    """Return the notes of the work on these VMs (None: all) that nobody is doing any more."""
+    if not (before := work.notes(store, vms)):
+        return []
+    at_work = {(vm, one.node) for one in under_way(store) if not one.waits for vm in one.vms}
+    # Work that has ended in between has lost its claim, too.
+    still = {(note.vm, note.key, note.since) for note in work.notes(store, {note.vm for note in before})}
+    return [one for one in before if (one.vm, one.key, one.since) in still and (one.vm, one.node) not in at_work]
 
 
 def in_the_way(vm: str, operation: Operation) -> str:
@@ -235,6 +261,22 @@ class Claim:
                 waiting(reason)
             time.sleep(LOOK_SECONDS)
 
+    def await_settled(self, seconds: float, waiting: Callable[[str], None]) -> bool:
+        """Return True if no interrupted work is in the way. Otherwise, give the VMs up until it is settled.
+
+        Raise Unfinished if that takes a person, or more than `seconds`.
+        """
+        deadline, had = time.monotonic() + min(seconds, SETTLE_SECONDS), True
+        while note := work.obstacle(self.store, self.entry.vms):
+            if note.needs_person or note.problem or time.monotonic() >= deadline:
+                raise Unfinished(note)
+            if had:
+                self.release()
+                had = False
+            waiting(note.title)
+            time.sleep(LOOK_SECONDS)
+        return had
+
     def _give_up(self, other: Entry, *, late: bool) -> None:
         """Raise Busy if the operation is refused, or may wait no longer."""
         vm, reason = other.blocked(self.entry)[0], self.entry.waits
@@ -274,6 +316,8 @@ class Claim:
 
 # The claims that this process has.
 HELD: list[Claim] = []
+# Whether it is the one that finishes or undoes interrupted work.
+SETTLING: ContextVar[bool] = ContextVar("settling", default=False)
 
 
 def held(vm: str) -> list[Claim]:
@@ -315,6 +359,7 @@ def claim(
 
     While it waits, `waiting` gets the reason several times a second; it may raise an exception to give up. A timer
     passes few `seconds`, and catches Busy. Without `needs_store`, the work goes on unclaimed if Ceph is silent.
+    It also waits for interrupted work, unless that is what the caller is SETTLING.
     """
     new: dict[str, str] = {vm: operation for vm, operation in vms.items() if not is_covered(operation, vm)}
     reasons: dict[str, None] = {}
@@ -330,7 +375,10 @@ def claim(
                 own = Claim(store, Entry(uuid.uuid4().hex, new, by, node, os.getpid(), time.time()))
                 stack.callback(own.release)
                 # Those in the queue may be waiting for what this process has already.
-                own.take(seconds, note, queues=not any(map(held, new)), patient=needs_store)
+                take = partial(own.take, seconds, note, queues=not any(map(held, new)), patient=needs_store)
+                take()
+                while not (SETTLING.get() or own.await_settled(seconds, note)):
+                    take()
                 stack.enter_context(_kept(own))
                 if reasons and waiting is say_what:
                     warn(f"Waited {time.monotonic() - begin:.0f} s for {' and '.join(reasons)}.")

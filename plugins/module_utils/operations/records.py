@@ -28,7 +28,7 @@ class Record(TypedDict, total=False):
     # Stays with the VM under any name and in any cluster. Another VM with the same name has another one.
     identity: str
 
-    # The operation that has begun on the VM and has not ended; see work.py.
+    # The notes of what has begun on the VM and has not ended; see work.py.
     work: Object
 
 

@@ -45,6 +45,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.running import D
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUTDOWN_TIMEOUT
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import domain_xml, edit
 from ansible_collections.cairn.hci.plugins.module_utils.operations import stamps
+from ansible_collections.cairn.hci.plugins.module_utils.operations import work as notes
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ONLY, WISH, ClaimsChanged
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
     cib_owners,
@@ -53,6 +54,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
     outcome,
     placement,
     registry,
+    removal,
     waves,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import (
@@ -443,6 +445,8 @@ class Vms(Domains):
             self.change_live(wanted, changes)
         restarts = {w["name"] for _c, w, changes in kept if any(c.action == "restart" for c in changes)}
         awaited = {w["name"]: w["power"] for _c, w, changes in kept if w.get("power") and self.moves(changes)}
+        removals = [removal.note_of(name) for name in gone]
+        self.note(notes.begin, removals)
         if off := restarts | set(gone):
             self.tell(off)
             self.wait_for(dict.fromkeys(off, "stopped"))
@@ -458,6 +462,7 @@ class Vms(Domains):
         self.turned = {}
         if gone:
             self.register({}, gone)
+        self.note(notes.end, removals)
         self.wait_for(awaited)
         self.finish([wanted for _current, wanted, _changes in kept], placed=bool(hints))
 
@@ -488,6 +493,12 @@ class Vms(Domains):
         """Write and remove entries of the registry."""
         with self.stores.store(self.params["pool"]) as store:
             registry.write_definitions(store, put, remove)
+
+    def note(self, write: Callable[..., None], given: list[notes.Note]) -> None:
+        """Begin or end notes."""
+        if given:
+            with self.stores.store(self.params["pool"]) as store:
+                write(store, *given)
 
     def left_off(self, names: Collection[str]) -> set[str]:
         """Return the VMs that somebody has switched off since this began."""

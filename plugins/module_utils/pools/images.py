@@ -11,8 +11,10 @@ from __future__ import annotations
 from contextlib import ExitStack
 from pathlib import Path
 
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import WISH
 from ansible_collections.cairn.hci.plugins.module_utils.pools import copying
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import STORED
+from ansible_collections.cairn.hci.plugins.module_utils.pools.disposal import Way, disposing
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import CHECKSUM, HELD, path_of, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Elsewhere, QemuImage, VolumeBusy
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
@@ -98,6 +100,15 @@ class Images(image.Images):
         return self.storage.exists(path) and not self.storage.stale([path])
 
     def apply_all(self, work: list[Work]) -> None:
+        """Note which volumes of each VM go to the trash, and make all changes."""
+        leaving = [wanted for _current, wanted, changes in work if changes[0].action == "remove" and wanted["trash"]]
+        owned = [(vm, item) for item in leaving if WISH.get() and (vm := self.vm_of(item))]
+        there = {pool: self.storage[pool].volumes() for pool in {item["pool"] for _vm, item in owned}}
+        ways = [(vm, Way(path_of(item), there[item["pool"]].get(item["name"], ""), True)) for vm, item in owned]
+        with disposing(ways):
+            self.change_all(work)
+
+    def change_all(self, work: list[Work]) -> None:
         """RBD images come first, because the others may be copies of them. Those are made one by one."""
         others = [one for one in work if not self.is_rbd(one[1])]
         # A VM that has a disk counts as one whose UEFI variables have been made, if it ever gets any.

@@ -9,7 +9,6 @@ Private to the collection.
 from __future__ import annotations
 
 from collections.abc import Collection
-from contextlib import suppress
 from datetime import UTC, datetime
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
@@ -20,19 +19,21 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import 
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.guard import refuse_start
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.restored import keep_owner
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.site import SETTINGS
+from ansible_collections.cairn.hci.plugins.module_utils.operations import work
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsChanged
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import STORED
+from ansible_collections.cairn.hci.plugins.module_utils.pools.creation import creating
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import StorageResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, create
-from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch
+from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch, replacement
 from ansible_collections.cairn.hci.plugins.module_utils.restore.address import secret_word, source
 from ansible_collections.cairn.hci.plugins.module_utils.restore.copied import copy_disk
 from ansible_collections.cairn.hci.plugins.module_utils.restore.points import choose
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rollback import let_start, rename_image
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rollback import rename_image
 from ansible_collections.cairn.hci.plugins.module_utils.trash.contents import vm_of
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
 
@@ -195,24 +196,32 @@ class RestoredVms(ClaimsChanged, StorageResource):
 
     def apply(self, current: Object | None, wanted: Object, changes: list[Change]) -> None:
         """Make the disks, and start the job that completes those that are only prepared."""
-        now = datetime.now(UTC).isoformat(timespec="seconds")
-        record = {"vm": wanted["vm"], "backup": wanted["backup"], "at": now}
-        confirm(wanted["name"])
-        kept = self.make_room(wanted)
-        try:
-            for disk in self.disks[wanted["name"]]:
-                if disk["image"] not in kept:
-                    self.make(wanted["name"], disk, record)
-            keep_owner(self.storage, self.home, wanted["name"], self.images(wanted))
-        except ResourceError:
-            if wanted["over"]:
-                self.give_back(wanted)
-            raise
-        for path in self.images(wanted):
-            if self.storage.exists(path + HELD):
-                fetch.discard(self.storage, path + HELD)
+        name, store = wanted["name"], self.storage.store(self.home)
+        confirm(name)
+        kept, old = self.survey(wanted)
+        if not wanted["over"]:
+            with creating(self.storage, name, work.Job.RESTORE, self.images(wanted)):
+                self.make_all(wanted, kept)
+        else:
+            note = replacement.begin(store, name, self.images(wanted))
+            self.set_aside(old)
+            try:
+                self.make_all(wanted, kept)
+            except ResourceError:
+                replacement.give_back(self.storage, store, note)
+                raise
+            replacement.finish(self.storage, store, note)
         self.restored[wanted["name"]] = {key: value for key, value in wanted.items() if key != "over"}
         run("systemctl", "start", "--no-block", JOB)
+
+    def make_all(self, wanted: Object, kept: set[str]) -> None:
+        """Make the disks that an interrupted restore hasn't made."""
+        now = datetime.now(UTC).isoformat(timespec="seconds")
+        record = {"vm": wanted["vm"], "backup": wanted["backup"], "at": now}
+        for disk in self.disks[wanted["name"]]:
+            if disk["image"] not in kept:
+                self.make(wanted["name"], disk, record)
+        keep_owner(self.storage, self.home, wanted["name"], self.images(wanted))
 
     def make(self, vm: str, disk: Object, record: Object) -> None:
         """Prepare a disk, which takes a second, or copy it if its pool can't do that."""
@@ -230,12 +239,8 @@ class RestoredVms(ClaimsChanged, StorageResource):
         """Return the images to make, the first disk first."""
         return [disk["image"] for disk in reversed(self.disks[wanted["name"]])]
 
-    def make_room(self, wanted: Object) -> set[str]:
-        """Set old disks aside, and return those that an interrupted restore has already made.
-
-        The first disk goes first and comes last: without it, the VM counts as lost, and the next run continues. While
-        old disks have another name, no site.yml creates empty ones in their place.
-        """
+    def survey(self, wanted: Object) -> tuple[set[str], list[str]]:
+        """Return the disks that an interrupted restore has already made, and the old ones that are in the way."""
         images = self.images(wanted)
         there = [path for path in images if self.storage.exists(path)]
         held = {path for path in images if self.storage.exists(path + HELD)}
@@ -259,18 +264,12 @@ class RestoredVms(ClaimsChanged, StorageResource):
             )
         for path in old:
             fetch.check_unused(self.storage, path)
+        return made, old
+
+    def set_aside(self, old: list[str]) -> None:
+        """Give old disks another name. One that has such a twin is from an interrupted restore of another backup."""
         for path in old:
-            if path in held:
+            if self.storage.exists(path + HELD):
                 fetch.discard(self.storage, path)
             else:
                 rename_image(self.storage, path, path + HELD)
-        return made
-
-    def give_back(self, wanted: Object) -> None:
-        """Return its old disks to a VM whose backup can't be used."""
-        for path in self.images(wanted):
-            with suppress(ResourceError):
-                if self.storage.exists(path):
-                    fetch.abandon(self.storage, path)
-                fetch.write_record(self.storage.store(self.home), path, None)
-        let_start(self.storage, self.images(wanted))

@@ -9,15 +9,19 @@ Private to the collection.
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from contextlib import nullcontext
 from dataclasses import dataclass
+from functools import partial
 
+from ansible_collections.cairn.hci.plugins.module_utils.operations import work
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsChanged
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.pools import creation
 from ansible_collections.cairn.hci.plugins.module_utils.pools.copying import filled
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ORIGIN, check_name, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Volume
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import disk_of
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder, disk_of
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import (
     find_image,
     list_snapshots,
@@ -132,73 +136,67 @@ class VmClones(ClaimsChanged, FinderResource):
             )
         return image.size or least
 
-    def origin_of(self, path: str) -> str:
-        """Return the snapshot of which a volume is a clone; empty if it is none."""
-        with self.storage.volume(path, read_only=True) as volume:
-            return volume.origin() or volume.note(ORIGIN) or ""
-
     def own_snapshot(self, wanted: Object) -> str:
-        """Return the name of the snapshot to take, or of that from which an interrupted run has made disks.
-
-        An earlier VM of the same name may have left one, with old data.
-        """
+        """Return the name of the snapshot to take. An earlier VM of the same name may have left one, with old data."""
         name = f"clone-{wanted['name']}"
         there = {one["name"] for one in self.records.get(wanted["vm"], [])}
-        for image in self.images(wanted, list(self.vms[wanted["vm"]].images), name):
-            if find_image(self.storage, image.path):
-                begun = self.origin_of(image.path).rpartition("@")[2]
-                return begun if begun in there else name
         return next(
             one for one in (name, *(f"{name}-{number}" for number in range(2, len(there) + 3))) if one not in there
         )
 
     def apply(self, current: Object | None, wanted: Object, changes: list[Change]) -> None:
-        """Take a snapshot unless one is given, and clone its disks."""
+        """Take a snapshot unless one is given, and clone its disks. A VM that can't have one is off."""
         finder, vm = self.connected(), wanted["vm"]
-        if not wanted["snapshot"] and not finder.can_snapshot(self.vms[vm]):
-            self.copy_stopped(wanted)
-            return
-        snapshot = wanted["snapshot"] or self.own_snapshot(wanted)
-        one = self.record(vm, snapshot) or take(
-            finder, finder.get(vm), snapshot, reason=f"{wanted['name']} is its clone"
-        )
-        images = self.images(wanted, one["disks"], snapshot)
+        own = self.own_snapshot(wanted) if not wanted["snapshot"] and finder.can_snapshot(self.vms[vm]) else ""
+        given = self.record(vm, wanted["snapshot"])
+        origin = None if given else finder.get(vm)
+        disks = list(origin.images) if origin else (given or {})["disks"]
+        images = self.images(wanted, disks, wanted["snapshot"] or own)
+        if there := [image.path for image in images if find_image(self.storage, image.path)]:
+            raise ResourceError(f"Image {there[0]} already exists; remove it, or choose another name.")
         pools = {split(path)[0] for image in images for path in (image.path, image.origin)}
         linked = all(self.storage.can(pool).linked_clones for pool in pools)
-        for image in images:
-            pool, name = split(image.path)
-            if not linked and not find_image(self.storage, image.path):
-                self.copy(image)
-            elif not find_image(self.storage, image.path):
-                self.storage[pool].clone(name, image.origin, self.size_of(image))
-            elif self.origin_of(image.path) != image.origin:
-                raise ResourceError(f"Image {image.path} already exists; remove it, or choose another name.")
-            with self.storage.volume(image.path) as clone:
-                forget_past(clone)
-        if not linked and not wanted["snapshot"]:
-            remove_snapshots(self.storage, vm, [snapshot], finder)
+        details = {"volumes": [image.path for image in images], "origin": vm, "snapshot": own, "linked": linked}
+        note = work.Note(wanted["name"], work.Job.CLONE, work.Hold.START, details)
+        # Under another name, the origin would keep the snapshot.
+        beside = work.Note(vm, work.Job.CLONE, work.Hold.NOTHING, {"names": [note.vm, vm]}, note.vm)
+        with work.doing(finder.store, [note, beside], partial(settle, finder, note)):
+            if origin and own:
+                take(finder, origin, own, reason=f"{wanted['name']} is its clone")
+            with finder.kept_off(origin, "cloned") if origin and not own else nullcontext(lambda: None) as check:
+                for image in images:
+                    self.make(image, check, linked=linked)
+            settle(finder, note)
 
-    def copy(self, image: NewDisk, check: Callable[[], None] = lambda: None) -> None:
-        """Make a disk that doesn't need its origin."""
+    def make(self, image: NewDisk, check: Callable[[], None], *, linked: bool) -> None:
+        """Make a linked clone, or a disk that doesn't need its origin. `check` comes before a copy gets its name."""
         (pool, name), (path, _at, snapshot) = split(image.path), image.origin.partition("@")
         size = self.size_of(image)
+        if linked:
+            self.storage[pool].clone(name, image.origin, size)
+            return
         with (
             self.storage[split(path)[0]].qemu_image(split(path)[1], snapshot or None) as source,
             filled(self.storage[pool], name, source, {ORIGIN: image.origin}, size),
         ):
             check()
 
-    def copy_stopped(self, wanted: Object) -> None:
-        """Copy the disks of a VM that is off. It may have run since an interrupted run has copied some."""
-        vm = self.vms[wanted["vm"]]
-        images = self.images(wanted, list(vm.images), "")
-        for image in (image for image in images if find_image(self.storage, image.path)):
-            if self.origin_of(image.path) != image.origin:
-                raise ResourceError(f"Image {image.path} already exists; remove it, or choose another name.")
-            self.storage[split(image.path)[0]].trash(split(image.path)[1])
-        with self.connected().kept_off(vm, "cloned") as check:
-            for image in images:
-                self.copy(image, check)
+
+def settle(finder: VmFinder, note: work.Note) -> None:
+    """Finish a clone that has all its disks, and undo any other. A snapshot that it doesn't need goes."""
+    if note.subject:
+        if own := work.find(finder.store, note.subject, work.Job.CLONE):
+            settle(finder, own)
+            work.end(finder.store, own)
+        return
+    storage, details = finder.storage, note.details
+    if is_complete := creation.is_complete(storage, note):
+        for path in details["volumes"]:
+            with storage.volume(path) as clone:
+                forget_past(clone)
+    creation.settle(storage, note)
+    if details["snapshot"] and not (is_complete and details["linked"]):
+        remove_snapshots(storage, details["origin"], [details["snapshot"]], finder)
 
 
 def image_of(item: Object, disk: Object) -> str:

@@ -10,33 +10,29 @@ from __future__ import annotations
 
 import copy
 import json
-from contextlib import suppress
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.image.iso import instance_id
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import nics_of
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac, own_tap, spare_mac
-from ansible_collections.cairn.hci.plugins.module_utils.operations import stamps
+from ansible_collections.cairn.hci.plugins.module_utils.operations import records, stamps, work
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import WISH, ClaimsFirst
-from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm, held_since
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, registry
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.power import switched_off
+from ansible_collections.cairn.hci.plugins.module_utils.pools.creation import require_node
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, INSTANCE, RECORD, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.places import renamed_place, volume_at
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Volume
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot import rollback
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots, refuse_unfinished
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import FinderResource
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rollback import (
-    hold_images,
-    let_start,
-    rename_image,
-    turn,
-)
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
 
 
 def renamed_cib(cib: ET.Element, old: str, new: str) -> ET.Element:
@@ -85,13 +81,69 @@ def renamed_definition(text: str, old: str, new: str) -> str:
     return ET.tostring(root, "unicode")
 
 
-def pass_stamps_on(old: str, new: str) -> None:
+def pass_stamps_on(store: Store, old: str, new: str, since: float) -> None:
     """Keep older runs from creating the VM again under its old name, and from starting it if it was switched off."""
-    with open_store() as store:
-        if store:
-            stamps.stamp(store, WISH.get() or stamps.Wish(), stamps.SETTINGS, [old])
-            for wish in switched_off(store, stamps.Wish(as_of=held_since(old)), [old]).values():
-                stamps.stamp(store, wish, stamps.POWER, [new])
+    stamps.stamp(store, WISH.get() or stamps.Wish(), stamps.SETTINGS, [old])
+    for wish in switched_off(store, stamps.Wish(as_of=since), [old]).values():
+        stamps.stamp(store, wish, stamps.POWER, [new])
+
+
+def definitions_of(finder: VmFinder, vm: FoundVm) -> dict[str, str]:
+    """Return the definitions of a VM by the node that has them; the registry's has none."""
+    if vm.managed:
+        return {"": vm.text}
+    libvirt = binding()
+    flags = libvirt.VIR_DOMAIN_XML_INACTIVE | libvirt.VIR_DOMAIN_XML_SECURE
+    with explained(f"domain {vm.name}"):
+        return {node: domain.XMLDesc(flags) for node, domain in finder.definitions(vm.name).items()}
+
+
+def define(finder: VmFinder, node: str, text: str, old: str, new: str) -> None:
+    """Move a definition, in the registry and in Pacemaker, or on a node."""
+    renamed = renamed_definition(text, old, new)
+    if not node:
+        cib = cli.query()
+        cli.patch(cib, renamed_cib(cib, old, new))
+        registry.write_definitions(finder.store, {new: renamed}, [old])
+        return
+    libvirt = binding()
+    with explained(f"domain {old} on {node}"):
+        for domain in finder.connection(node).listAllDomains():
+            if domain.name() == old:
+                domain.undefineFlags(libvirt.VIR_DOMAIN_UNDEFINE_KEEP_NVRAM | libvirt.VIR_DOMAIN_UNDEFINE_MANAGED_SAVE)
+        finder.connection(node).defineXML(renamed)
+
+
+def finish(finder: VmFinder, note: work.Note) -> None:
+    """Rename what still has the old name: the volumes first, so that neither definition can start until all is done."""
+    (old, new), storage = note.details["names"], finder.storage
+    require_node(storage, note, note.details["volumes"])
+    for pool, name in map(split, note.details["volumes"]):
+        if name in storage[pool].volumes():
+            storage[pool].rename(name, new + name.removeprefix(old))
+        with storage.volume(f"{pool}/{new}{name.removeprefix(old)}") as image:
+            rename_notes(image, old, new, seed=name.endswith(".seed"))
+    for node, text in note.details["definitions"].items():
+        define(finder, node, text, old, new)
+    pass_stamps_on(finder.store, old, new, note.since)
+
+    def pass_record_on(found: dict[str, records.Record]) -> None:
+        if any(one.since == note.since for one in work.notes_in(old, found[old])):
+            found[old].pop("work")
+            found[new], found[old] = found[old], {}
+
+    records.change(finder.store, [old, new], pass_record_on)
+
+
+def settle(finder: VmFinder, note: work.Note) -> None:
+    """Finish a renaming, or give the VM its power back if nothing has the new name yet."""
+    if (own := work.find(finder.store, note.details["names"][0], work.Job.RENAME)) is None:
+        return
+    if own.hold == work.Hold.START:
+        finish(finder, own)
+    else:
+        rollback.settle(finder, own)
+        work.end(finder.store, own, note)
 
 
 class VmRenames(ClaimsFirst, FinderResource):
@@ -109,22 +161,14 @@ class VmRenames(ClaimsFirst, FinderResource):
         return {name: Operation.RENAME for item in self.wanted for name in (item["name"], item["to"])}
 
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
-        """Return the VMs that still have something under their old name, or are half renamed."""
+        """Return the VMs that still have something under their old name."""
         finder, items = self.connected(), wanted or []
         self.images = {}
         for pool, images in finder.storage.homes():
             for image in images:
                 self.images.setdefault(image.removesuffix(HELD).rpartition(".")[0], []).append(f"{pool}/{image}")
         self.vms = finder.find([name for item in items for name in (item["name"], item["to"])])
-        return {
-            item["name"]: {"name": item["name"]}
-            for item in items
-            if item["name"] in self.vms or self.images.get(item["name"]) or self.held(item["to"])
-        }
-
-    def held(self, name: str) -> list[str]:
-        """Return the images that an interrupted run has not given their final names yet."""
-        return [path for path in self.images.get(name, []) if path.endswith(HELD)]
+        return {name: {"name": name} for item in items if (name := item["name"]) in self.vms or self.images.get(name)}
 
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:
         """Refuse to rename a VM to one that exists."""
@@ -136,11 +180,9 @@ class VmRenames(ClaimsFirst, FinderResource):
             raise ResourceError(f"{old}: no node that answers has this VM.")
         if old in self.params["storage_vms"]:
             raise ResourceError(f"{old} is a storage VM, which can't be renamed.")
-        for vm in (self.vms[name] for name in (old, new) if name in self.vms):
-            # After an interruption, the disks may have the new name before the definition does.
-            if not self.held(new) or self.storage.silent:
-                self.require_reach(vm)
-        if there and not self.held(new):
+        if old in self.vms:
+            self.require_reach(self.vms[old])
+        if there:
             raise ResourceError(f"{old} can't be renamed, because {new} exists; choose another name.")
         for path in self.vms[old].images if old in self.vms else ():
             if split(path)[1].startswith(f"{old}.") and "." in split(path)[1].removeprefix(f"{old}."):
@@ -148,15 +190,21 @@ class VmRenames(ClaimsFirst, FinderResource):
                     f"{old} can't be renamed, because the name of its disk {path} has a further dot; stop the VM, run "
                     "'rbd rename', and change vm_disks to match."
                 )
-        self.storage.refuse_stale(self.images.get(old, []))
-        refuse_unfinished(self.connected().storage, self.images.get(old, []))
+        self.check_images(old, self.images.get(old, []))
+        return [Change("name", old, new, "rename")]
+
+    def check_images(self, old: str, paths: list[str]) -> None:
+        """Raise ResourceError unless the images of a VM can get another name."""
+        if any(path.endswith(HELD) for path in paths):
+            raise ResourceError(f"{old} can't be renamed before its rollback or restore is finished; repeat that.")
+        self.storage.refuse_stale(paths)
+        refuse_unfinished(self.connected().storage, paths)
         list_snapshots(self.connected().storage, [old])  # It refuses records of a newer format.
-        if any(map(self.is_mirrored, self.images.get(old, []))):
+        if any(map(self.is_mirrored, paths)):
             raise ResourceError(
                 f"{old} is mirrored, and the second cluster would run it under that name. Under its old name, set "
                 "vm_mirror: false, remove it from the other inventory, and run site.yml; then rename it."
             )
-        return [Change("name", old, new, "rename")]
 
     def is_mirrored(self, path: str) -> bool:
         """Whether an image has a copy in another cluster, or is one."""
@@ -164,40 +212,23 @@ class VmRenames(ClaimsFirst, FinderResource):
             return image.is_mirrored()
 
     def apply(self, current: Object | None, wanted: Object, changes: list[Change]) -> None:
-        """Stop the VM, and rename everything in an order in which an interruption leaves nothing that could start."""
+        """Stop the VM, note what it consists of, and rename that."""
         old, new, finder = wanted["name"], wanted["to"], self.connected()
-        if old in self.vms:
-            turn(self.params, {old: "stopped"})
+        vm, names = self.vms.get(old), {"names": [old, new]}
+        note = work.Note(old, work.Job.RENAME, work.Hold.OPERATIONS, names | {"power": rollback.power_of(vm)})
+        # The old definition needs the first of them.
+        volumes = sorted(self.images.get(old, []), key=lambda path: vm is None or path not in vm.images[:1])
+        both = (note, work.Note(new, work.Job.RENAME, work.Hold.START, names))
+        work.begin(finder.store, *both)
+        try:
+            rollback.turn(self.params, {old: "stopped"} if vm else {})
+            rollback.refuse_used(finder.storage, volumes)
+            definitions = definitions_of(finder, vm) if vm else {}
+        except ResourceError:
+            work.end(finder.store, *both)
+            raise
         confirm(old)
-        hold_images(finder.storage, [path for path in self.images.get(old, []) if not path.endswith(HELD)])
-        for path in self.images.get(old, []):
-            pool, name = split(path.removesuffix(HELD))
-            rename_image(finder.storage, f"{pool}/{name}{HELD}", f"{pool}/{new}{name.removeprefix(old)}{HELD}")
-        if old in self.vms:
-            self.define(old, new)
-        self.read([wanted])
-        for path in self.held(new):
-            with finder.storage.volume(path) as image:
-                rename_notes(image, old, new, seed=path.endswith(f".seed{HELD}"))
-        let_start(finder.storage, [path.removesuffix(HELD) for path in self.held(new)])
-        pass_stamps_on(old, new)
-
-    def define(self, old: str, new: str) -> None:
-        """Move the definition, in the registry and in Pacemaker, or on the VM's node."""
-        finder, vm = self.connected(), self.vms[old]
-        if vm.managed:
-            with suppress(ResourceError):
-                cib = cli.query()
-                cli.patch(cib, renamed_cib(cib, old, new))
-            text = renamed_definition(vm.text, old, new)
-            registry.write_definitions(finder.store, {new: text}, [old])
-            return
-        libvirt = binding()
-        for node, domain in finder.definitions(old).items():
-            with explained(f"domain {old} on {node}"):
-                text = domain.XMLDesc(libvirt.VIR_DOMAIN_XML_INACTIVE | libvirt.VIR_DOMAIN_XML_SECURE)
-                domain.undefineFlags(libvirt.VIR_DOMAIN_UNDEFINE_KEEP_NVRAM | libvirt.VIR_DOMAIN_UNDEFINE_MANAGED_SAVE)
-                finder.connection(node).defineXML(renamed_definition(text, old, new))
+        finish(finder, work.advance(finder.store, note, work.Hold.START, volumes=volumes, definitions=definitions))
 
 
 def rename_notes(image: Volume, old: str, new: str, *, seed: bool) -> None:

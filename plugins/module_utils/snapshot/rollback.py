@@ -3,53 +3,33 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Roll VMs back to a snapshot, in steps that survive an interruption.
 
-The first disk has a note of what is under way. While the disks are rolled back, their images have other names: whatever
-tries to start the VM, on any node, finds no disk. Running it again goes on where it stopped.
+While the disks are rolled back, the VM's note refuses all but another rollback or a restore. They have other names
+meanwhile, because libvirt's autostart and virsh don't read that note.
 
 Private to the collection.
 """
 
 from __future__ import annotations
 
-import json
-from contextlib import closing
+from contextlib import closing, suppress
+from dataclasses import replace
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUTDOWN_TIMEOUT
+from ansible_collections.cairn.hci.plugins.module_utils.operations import work
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm, held_since
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.power import PoweredVms
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, ROLLED_BACK, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, converge
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import OWN, FoundVm, VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import find_image, refuse_unfinished
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import take, utc_time
 
-# The note: the snapshot `to` which the disks go, and the `power` that the VM had.
-NOTE = "cairn.rollback"
 
-
-def interrupted_rollback(storage: Storage, path: str) -> Object | None:
-    """Return the note of an interrupted rollback on a VM's first disk."""
-    actual = find_image(storage, path)
-    if actual is None:
-        return None
-    with storage.volume(actual, read_only=True) as image:
-        text = image.note(NOTE)
-    return None if text is None else dict(json.loads(text))
-
-
-def put_note(storage: Storage, path: str, note: Object | None) -> None:
-    """Write or remove the note."""
-    with storage.volume(find_image(storage, path) or path) as image:
-        if note is not None:
-            image.set_note(NOTE, json.dumps(note))
-        else:
-            image.remove_note(NOTE)
-
-
-def hold_images(storage: Storage, paths: list[str]) -> None:
-    """Rename images so that nothing can start their VM. Raise ResourceError if one is in use."""
+def refuse_used(storage: Storage, paths: list[str]) -> None:
+    """Raise ResourceError unless images can get other names."""
     refuse_unfinished(storage, paths)
     for path in paths:
         if find_image(storage, path) == path:
@@ -57,9 +37,6 @@ def hold_images(storage: Storage, paths: list[str]) -> None:
                 users = ", ".join(image.users())
             if users:
                 raise ResourceError(f"Image {path} is still in use by {users}; stop that, then run this again.")
-    for path in paths:
-        if find_image(storage, path) == path:
-            rename_image(storage, path, path + HELD)
 
 
 def let_start(storage: Storage, paths: list[str]) -> None:
@@ -82,10 +59,13 @@ def return_image(storage: Storage, path: str, snapshot: str) -> None:
         image.roll_back(snapshot)
 
 
-def turn(params: Object, powers: dict[str, str]) -> None:
-    """Start or stop claimed VMs, through Pacemaker if it manages them. What was switched off meanwhile stays off."""
+def turn(params: Object, powers: dict[str, str], since: float = 0) -> None:
+    """Start or stop claimed VMs, through Pacemaker if it manages them.
+
+    What was switched off `since` a time stays off; by default, since they were claimed.
+    """
     if powers:
-        with closing(PoweredVms(params | {"step_since": min(map(held_since, powers))})) as vms:
+        with closing(PoweredVms(params | {"step_since": since or min(map(held_since, powers))})) as vms:
             converge(vms, [{"name": name, "power": power} for name, power in powers.items()], check_mode=False)
 
 
@@ -97,6 +77,15 @@ def power_of(vm: FoundVm | None) -> str:
         return "running" if vm.domain is None or Guest(vm.domain).is_kept_still() else Guest(vm.domain).power()
 
 
+def settle(finder: VmFinder, note: work.Note) -> None:
+    """Give a VM its power back whose disks are whole: nothing was done to them yet, or all."""
+    params = {"uri": OWN, "nodes": sorted(finder.nodes), "storage_vms": [], "shutdown_timeout": SHUTDOWN_TIMEOUT}
+    if note.details["power"] != "stopped":
+        # A start that fails is named as such, and the note must not hold back its remedy.
+        with suppress(ResourceError):
+            turn(params, {note.vm: note.details["power"]}, note.since)
+
+
 class Rollback:
     """Rolls VMs back; `snapshots` are their records."""
 
@@ -106,58 +95,64 @@ class Rollback:
         self.storage = finder.storage
         self.params = params
         self.snapshots = {one["vm"]: one for one in snapshots}
+        self.notes: dict[str, work.Note] = {}
 
     def run(self) -> None:
         """Stop all VMs at once, roll back one after the other, and start those that ran."""
-        powers = self.begin()
+        self.begin()
         errors = []
         try:
-            turn(self.params, dict.fromkeys(powers, "stopped"))
+            turn(self.params, dict.fromkeys(self.notes, "stopped"))
             for name, snapshot in self.snapshots.items():
                 try:
                     self.roll_back(name, snapshot)
                 except ResourceError as error:
                     errors.append(str(error))
         finally:
-            self.end(powers)
+            self.end()
         if errors:
             raise ResourceError("\n".join(errors))
 
-    def begin(self) -> dict[str, str]:
-        """Note the power of each VM and return it. After an interruption, it is that from before the first attempt."""
-        powers = {}
+    def begin(self) -> None:
+        """Note the power of each VM. After an interruption, it is that from before the first attempt."""
         found = self.finder.find(self.snapshots)
         for name, snapshot in self.snapshots.items():
-            first, power = snapshot["disks"][0], power_of(found.get(name))
-            if power == "stopped":
-                power = (interrupted_rollback(self.storage, first) or {}).get("power", power)
+            details = {"power": power_of(found.get(name)), "volumes": snapshot["disks"]}
+            self.notes[name] = work.Note(name, work.Job.ROLLBACK, work.Hold.OPERATIONS, details)
+            if earlier := work.find(self.finder.store, name, work.Job.ROLLBACK):
+                if left := set(earlier.details["volumes"]) - set(snapshot["disks"]):
+                    raise ResourceError(
+                        f"{name} can't be rolled back to {snapshot['name']}, which lacks {min(left)}: an interrupted "
+                        "rollback has begun to change that disk; repeat that rollback first."
+                    )
+                details["power"] = earlier.details["power"]
+                self.notes[name] = replace(self.notes[name], hold=earlier.hold)
             confirm(name)
-            put_note(self.storage, first, {"to": snapshot["name"], "power": power})
-            powers[name] = power
-        return powers
+        work.begin(self.finder.store, *self.notes.values())
 
-    def end(self, powers: dict[str, str]) -> None:
+    def end(self) -> None:
         """Start the VMs that ran, except those whose disks are not whole."""
-        whole = {name: self.snapshots[name]["disks"] for name in powers if self.is_whole(name)}
-        turn(self.params, {name: powers[name] for name in whole if powers[name] != "stopped"})
-        for disks in whole.values():
-            put_note(self.storage, disks[0], None)
-
-    def is_whole(self, name: str) -> bool:
-        """Whether all disks have their names, so that the VM can start."""
-        return all(find_image(self.storage, path) == path for path in self.snapshots[name]["disks"])
+        whole = [note for note in self.notes.values() if not note.needs_person]
+        try:
+            turn(self.params, {one.vm: one.details["power"] for one in whole if one.details["power"] != "stopped"})
+        finally:
+            work.end(self.finder.store, *whole)
 
     def roll_back(self, name: str, snapshot: Object) -> None:
         """Save the present state of the disks, unless they are half rolled back; then roll them back."""
-        paths = snapshot["disks"]
-        if self.is_whole(name):
+        paths, store = snapshot["disks"], self.finder.store
+        if all(map(self.storage.exists, paths)):
             saved = f"rollback-{utc_time()[:19].replace('T', '-').replace(':', '')}"
             reason = f"Before the rollback to {snapshot['name']}"
             vm = self.finder.get(name).including(paths)
             take(self.finder, vm, saved, kind="rollback", by=self.params["by"] or "", reason=reason)
         confirm(name)
-        hold_images(self.storage, paths)
+        refuse_used(self.storage, paths)
+        self.notes[name] = work.advance(store, self.notes[name], work.Hold.UNTIL_REPEATED)
+        for path in filter(self.storage.exists, paths):
+            rename_image(self.storage, path, path + HELD)
         for path in paths:
             confirm(name)
             return_image(self.storage, path + HELD, snapshot["name"])
         let_start(self.storage, paths)
+        self.notes[name] = work.advance(store, self.notes[name], work.Hold.OPERATIONS)

@@ -206,6 +206,14 @@ class Stillness:
         return bool(held)
 
 
+def release_now(vm: FoundVm) -> None:
+    """Let a claimed VM go on that an interrupted snapshot keeps still. If it can't yet, `release_forgotten` will."""
+    if vm.domain is not None:
+        with suppress(binding().libvirtError):
+            for command, unit in read_note(vm.domain).items():
+                let_go(vm.domain, command, unit)
+
+
 def release_forgotten(connection: Any) -> list[str]:
     """Let the domains of this node go on that a node which has died since kept still; return their names."""
     libvirt, found = binding(), []

@@ -10,14 +10,17 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Sequence
 from concurrent.futures import Future, ThreadPoolExecutor, wait
-from contextlib import ExitStack, suppress
+from contextlib import ExitStack
 from datetime import UTC, datetime
+from functools import partial
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.formats import versioned
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.pull import end_backup, is_backed_up
+from ansible_collections.cairn.hci.plugins.module_utils.operations import work
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim, confirm
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import DEFINITION, RECORD, split
@@ -26,7 +29,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Sto
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder, cluster_settings
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import find_image, list_snapshots
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.still import NotStill, Stillness
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.still import NotStill, Stillness, release_now
 
 # Seconds that a VM may stand still for its snapshots.
 SECONDS = 20
@@ -89,10 +92,11 @@ def take(finder: VmFinder, vm: FoundVm, name: str, *, kind: str = "manual", **no
         first = images[vm.images[0]]
         if any(name in image.snapshots() for image in images.values()):
             raise ResourceError(f"{vm.name} already has a snapshot {name}; choose another name.")
-        stillness = Stillness(finder, vm)
+        stillness, note = Stillness(finder, vm), note_of(vm.name, name, vm.images)
+        confirm(vm.name)
+        stack.enter_context(work.doing(finder.store, [note], partial(remove_parts, storage, vm.images, name, vm.guest)))
         # If a freeze ends too early, the second attempt pauses the VM.
         for last in (False, True):
-            confirm(vm.name)
             # If this process dies, the record shows whose the snapshots are.
             record |= {"at": utc_time(), "clean": False, "why": "", "taken": False}
             first.set_note(DEFINITION + name, vm.text)
@@ -103,16 +107,35 @@ def take(finder: VmFinder, vm: FoundVm, name: str, *, kind: str = "manual", **no
                     record["at"] = utc_time()
                     snap_all(images, name, threads)
                 break
-            except ResourceError as error:
-                with suppress(ResourceError):
-                    remove_parts(storage, list(vm.images), name, vm.guest)
-                if last or not isinstance(error, NotStill):
+            except NotStill:
+                if last:
                     raise
+                remove_parts(storage, vm.images, name, vm.guest)
+                confirm(vm.name)
         record |= {"clean": stillness.clean, "why": stillness.why, "taken": True}
         first.await_owner()
         first.set_note(RECORD + name, json.dumps(versioned("snapshot", record)))
-        identity = first.snapshots()[name]
+        identity = first.snapshots().get(name, 0)
+        # If this process stood still, the snapshot may have been taken for an interrupted one.
+        confirm(vm.name)
     return record | {"name": name, "id": identity, "complete": True}
+
+
+def note_of(vm: str, name: str, paths: Sequence[str]) -> work.Note:
+    """Return the note for taking or removing a snapshot."""
+    return work.Note(vm, work.Job.SNAPSHOT, work.Hold.NOTHING, {"volumes": list(paths)}, name)
+
+
+def settle(finder: VmFinder, note: work.Note) -> None:
+    """Let the guest go on, and remove a snapshot that not all disks have."""
+    storage = finder.storage
+    if (vm := finder.find([note.vm]).get(note.vm)) is not None:
+        release_now(vm)
+    there = list_snapshots(storage, [note.vm]).get(note.vm, [])
+    guest = guest_of(storage, note.vm, finder)
+    if not any(one["name"] == note.subject and one["complete"] for one in there):
+        paths = [actual for path in note.details["volumes"] if (actual := find_image(storage, path))]
+        remove_parts(storage, paths, note.subject, guest)
 
 
 def utc_time() -> str:
@@ -147,8 +170,16 @@ def remove_snapshots(storage: Storage, vm: str, names: list[str], finder: VmFind
             for path in paths:
                 check_clones(storage, path, name)
         for name, paths in there.items():
+            note, store = note_of(vm, name, paths), finder.store if finder else storage.store(home_of(storage))
+            work.begin(store, note)
             remove_parts(storage, paths, name, guest)
+            work.end(store, note)
     return [one["name"] for one in found]
+
+
+def home_of(storage: Storage) -> str:
+    """Return the pool whose store has the VMs' records."""
+    return cluster_settings(storage.connection.homes())[0]
 
 
 def guest_of(storage: Storage, name: str, finder: VmFinder | None) -> Any:
@@ -170,7 +201,7 @@ def check_clones(storage: Storage, path: str, name: str) -> None:
             )
 
 
-def remove_parts(storage: Storage, paths: list[str], name: str, guest: Any = None) -> None:
+def remove_parts(storage: Storage, paths: Sequence[str], name: str, guest: Any = None) -> None:
     """Remove a snapshot from each disk that has it, and its record last, so that an interruption leaves no trace."""
     for path in reversed(paths):
         with storage.volume(path, domain=guest) as image:

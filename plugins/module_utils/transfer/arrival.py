@@ -13,7 +13,7 @@ from __future__ import annotations
 import json
 import secrets
 import shutil
-from contextlib import suppress
+from contextlib import AbstractContextManager, suppress
 from pathlib import Path
 from urllib.parse import urlsplit
 
@@ -26,7 +26,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import (
     wait,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.image import packed, serve
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsChanged
+from ansible_collections.cairn.hci.plugins.module_utils.operations.work import Job
 from ansible_collections.cairn.hci.plugins.module_utils.pools.copying import fill, measure
+from ansible_collections.cairn.hci.plugins.module_utils.pools.creation import creating
 from ansible_collections.cairn.hci.plugins.module_utils.pools.filling import Filled
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import path_of
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import QemuImage
@@ -72,7 +75,7 @@ def source_name(disk: Object) -> str:
     return f"{place}{inside}:{disk['length']}"
 
 
-class ArrivingImages(StorageResource):
+class ArrivingImages(ClaimsChanged, StorageResource):
     """The disks of one machine."""
 
     plural = "disks"
@@ -91,6 +94,19 @@ class ArrivingImages(StorageResource):
     def identity(self, item: Object) -> str:
         """`pool/name`."""
         return path_of(item)
+
+    def vm_of(self, item: Object) -> str:
+        """All disks are the machine's."""
+        return str(self.params["machine"])
+
+    def reserve(self, unsettled: dict[str, list[Change]]) -> bool:
+        """Only new images need the claim: the VM runs while the others are copied."""
+        return super().reserve({path: own for path, own in unsettled.items() if own and own[0].action == "create"})
+
+    def noted(self, new: list[Object]) -> AbstractContextManager[None]:
+        """Have a note while images are created."""
+        paths = [path_of(item) for item in new if not is_image_file(self.storage.can(item["pool"]), item["name"])]
+        return creating(self.storage, self.params["machine"], Job.IMPORT, paths)
 
     # -- reading
 
@@ -158,8 +174,9 @@ class ArrivingImages(StorageResource):
         ready = json.loads((self.folder / serve.READY).read_text())
         new = [wanted for current, wanted, _changes in work if current is None]
         self.check_room(new, ready["disks"])
-        for wanted in new:
-            self.create_linked(wanted, ready["port"])
+        with self.noted(new):
+            for wanted in new:
+                self.create_linked(wanted, ready["port"])
         for _current, wanted, changes in work:
             if any(change.action == "copy" for change in changes):
                 self.copy(wanted)
@@ -172,7 +189,8 @@ class ArrivingImages(StorageResource):
             raise ResourceError(f"{self.params['machine']}: either all of its disks have the format xva, or none.")
         self.refuse_overfill(new, {item["name"]: item["data"] or 0 for item in new})
         disks = [item | {"metadata": {SOURCE: source_name(item)}} for item in new]
-        XvaCopy(self.storage, self.params["machine"], disks).run(self.params["xapi"])
+        with self.noted(new):
+            XvaCopy(self.storage, self.params["machine"], disks).run(self.params["xapi"])
 
     def copy_whole(self, new: list[Object]) -> None:
         """Create complete volumes with QEMU's tool, without a server."""
@@ -189,12 +207,13 @@ class ArrivingImages(StorageResource):
                 name: QemuImage(f"json:{json.dumps(one)}", one["driver"], options) for name, one in devices.items()
             }
             self.refuse_overfill(new, {name: measure(image)[1] for name, image in sources.items()})
-            for item in new:
-                pool, name = self.storage[item["pool"]], item["name"]
-                if is_image_file(pool.can, name):
-                    images.add(name, sources[name])
-                else:
-                    fill(pool, name, sources[name], notes={SOURCE: source_name(item)})
+            with self.noted(new):
+                for item in new:
+                    pool, name = self.storage[item["pool"]], item["name"]
+                    if is_image_file(pool.can, name):
+                        images.add(name, sources[name])
+                    else:
+                        fill(pool, name, sources[name], notes={SOURCE: source_name(item)})
         finally:
             self.hide()
 

@@ -8,15 +8,13 @@ Private to the collection.
 
 from __future__ import annotations
 
-import re
-
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm
-from ansible_collections.cairn.hci.plugins.module_utils.pools.copying import filled
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import DEFINITION, RECORD, UNFINISHED, split
+from ansible_collections.cairn.hci.plugins.module_utils.pools.copying import BUSY_SECONDS, filled
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import UNFINISHED, split
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.definition import (
     DiskMove,
-    discard_image,
+    decide,
     keeps_snapshots,
 )
 
@@ -24,16 +22,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.transfer.definition impo
 class Copy(DiskMove):
     """The move of a disk between pools."""
 
-    def run(self) -> None:
+    def copy(self) -> None:
         """Copy under another name, which the VM can't have, then change the definition."""
         pool, name = split(self.new)
         with self.storage.volume(self.old) as image:
             # A VM that starts meanwhile can't write to the old disk, and waits.
             image.lock()
-            # The VM may have run since an earlier attempt.
-            for left in (name + UNFINISHED, *([name] if self.begun() else [])):
-                discard_image(self.storage, f"{pool}/{left}")
             if keeps_snapshots(self.storage, self.old, self.new):
+                self.storage[pool].clear_unfinished(name, BUSY_SECONDS)
                 self.check_room()
                 self.storage[pool].copy_from(image, name + UNFINISHED)
                 self.put_marks(name + UNFINISHED)
@@ -42,12 +38,10 @@ class Copy(DiskMove):
             else:
                 with (
                     image.pool.qemu_image(image.name) as source,
-                    filled(self.storage[pool], name, source, self.marks()),
+                    filled(self.storage[pool], name, source, self.marks),
                 ):
                     self.check_still_off()
-            self.define()
-        self.correct_records()
-        self.finish()
+            decide(self.finder, self.vm, self.note)
 
     def check_still_off(self) -> None:
         """Raise ResourceError if the VM was started while its disk was copied."""
@@ -57,11 +51,3 @@ class Copy(DiskMove):
                 f"{self.vm.name} was started while its disk {self.disk['name']} was copied, so the disk stays where it "
                 "was; run this again to move it while the VM runs."
             )
-
-    def correct_records(self) -> None:
-        """Write the disk's new place into the records of the VM's snapshots, which the image of its first disk has."""
-        first = self.new if self.vm.images[0] == self.old else self.vm.images[0]
-        with self.storage.volume(first) as image:
-            for key, value in image.notes().items():
-                if key.startswith((RECORD, DEFINITION)) and self.old in value:
-                    image.set_note(key, re.sub(f"(?<=['\"]){re.escape(self.old)}(?=['\"])", self.new, value))

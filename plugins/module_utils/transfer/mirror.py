@@ -12,22 +12,26 @@ Private to the collection.
 from __future__ import annotations
 
 import time
-from contextlib import suppress
 from typing import Any
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import LOOK, wait
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import resume_guest
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import begin_switch, end_switch
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import child
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import disks_of, source_of
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import put_source
+from ansible_collections.cairn.hci.plugins.module_utils.operations import work
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm
 from ansible_collections.cairn.hci.plugins.module_utils.pools.copying import unfinished
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
-from ansible_collections.cairn.hci.plugins.module_utils.transfer.definition import DiskMove, discard_image, source_place
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent
+from ansible_collections.cairn.hci.plugins.module_utils.transfer.definition import (
+    DiskMove,
+    decide,
+    domain_of,
+    places_in,
+)
 
 # Seconds that the guest may be paused for the switch. Usually it takes a tenth of a second.
 LONGEST_PAUSE = 10
@@ -35,76 +39,28 @@ LONGEST_PAUSE = 10
 DEFINITION_SECONDS = 600
 
 
-def mirror_place(mirror: ET.Element) -> str:
-    """Return where QEMU copies a disk."""
-    disk = ET.Element("disk", {"type": mirror.get("type", "")})
-    disk.extend(mirror.findall("source"))
-    return source_place(source_of(disk))
-
-
-def stop_copy(vm: FoundVm, place: str) -> None:
-    """Let QEMU give up copying a disk of a VM to a place, if it does."""
-    if vm.domain is None:
-        return
-    with explained(f"{vm.name}: copy of a disk to {place}"):
-        for disk, element in disks_of(ET.fromstring(vm.domain.XMLDesc())):
-            mirror = element.find("mirror")
-            if mirror is not None and mirror_place(mirror) == place:
-                vm.domain.blockJobAbort(disk["target"], 0)
-
-
 class LiveMove(DiskMove):
     """The move of a disk of a domain that runs."""
 
-    def run(self) -> None:
-        """Copy, switch and clean up; continue what an earlier run has begun."""
-        libvirt, domain = binding(), self.vm.domain
+    def copy(self) -> None:
+        """Copy and switch."""
         with explained(f"{self.vm.name}: move of the disk {self.disk['name']}"):
-            target = self.target(self.old)
-            if target:
-                if not self.copies(target):
-                    self.start(target)
-                self.await_copy(target)
-                confirm(self.vm.name)
-                running = domain.state()[0] == libvirt.VIR_DOMAIN_RUNNING
-                self.switch(target, running=running)
-            elif self.target(self.new):
-                # An earlier run died during the switch.
-                self.define()
-                with suppress(libvirt.libvirtError):
-                    resume_guest(domain)
-            else:
+            if not (target := places_in(self.vm.domain.XMLDesc()).get(self.old)):
                 raise ResourceError(f"{self.vm.name}: the running VM doesn't have the disk {self.old}; restart it.")
-        self.finish()
-
-    def live(self) -> ET.Element:
-        """Return the running domain's XML."""
-        return ET.fromstring(self.vm.domain.XMLDesc())
-
-    def target(self, place: str) -> str:
-        """Return the device name of the running domain's disk at a place; empty if it has none."""
-        return next((disk["target"] for disk, _element in disks_of(self.live()) if source_place(disk) == place), "")
+            if self.vm.domain.blockJobInfo(target, 0):
+                raise ResourceError(f"{self.vm.name}: QEMU is busy with the disk {self.disk['name']}; try again later.")
+            self.start(target)
+            self.await_copy(target)
+            confirm(self.vm.name)
+            self.switch(target)
 
     def mirror(self, target: str) -> Any:
         """Return the copy that QEMU is making of a disk; None if there is none."""
-        return self.live().find(f"devices/disk/target[@dev='{target}']/../mirror")
-
-    def copies(self, target: str) -> bool:
-        """Whether QEMU is copying the disk to the new image. Raise ResourceError if it is busy with something else."""
-        mirror = self.mirror(target)
-        if mirror is None:
-            if self.vm.domain.blockJobInfo(target, 0):
-                raise ResourceError(f"{self.vm.name}: QEMU is busy with the disk {self.disk['name']}; try again later.")
-            return False
-        if mirror_place(mirror) != self.new:
-            raise ResourceError(f"{self.vm.name}: its disk {self.disk['name']} is already being copied elsewhere.")
-        return True
+        return ET.fromstring(self.vm.domain.XMLDesc()).find(f"devices/disk/target[@dev='{target}']/../mirror")
 
     def start(self, target: str) -> None:
         """Create the new image and begin to copy."""
         libvirt, (pool, name) = binding(), split(self.new)
-        if self.begun():
-            discard_image(self.storage, self.new)
         size, used, _physical = self.vm.domain.blockInfo(target)
         if self.can.disk_type == "block":
             # QEMU also writes the zeros there.
@@ -137,38 +93,43 @@ class LiveMove(DiskMove):
                 return
             time.sleep(4 * LOOK)
 
-    def switch(self, target: str, *, running: bool) -> None:
+    def switch(self, target: str) -> None:
         """Let the VM use the new disk, and change its definition, while the guest is paused.
 
         It stays paused while the definition can't be written: if it restarted then, it would get its old disk.
         """
-        libvirt, domain, alike = binding(), self.vm.domain, True
-        if running:
-            domain.suspend()
-        try:
-            deadline = time.monotonic() + LONGEST_PAUSE
-            while (job := domain.blockJobInfo(target, 0)) and job["cur"] != job["end"]:
-                if time.monotonic() > deadline:
-                    raise ResourceError(
-                        f"{self.vm.name}: the copy of its disk {self.disk['name']} can't keep up with the guest's "
-                        "writes; run this again when it writes less."
-                    )
-                time.sleep(LOOK / 5)
-            domain.blockJobAbort(target, libvirt.VIR_DOMAIN_BLOCK_JOB_ABORT_PIVOT)
-            alike = False
-            alike = wait(self.defined, DEFINITION_SECONDS)
-        finally:
-            if running and alike:
-                resume_guest(domain)
-        if not alike:
-            raise ResourceError(
-                f"{self.vm.name} is paused: its definition can't be written. See 'ceph status', then run this again."
-            )
+        libvirt, domain = binding(), self.vm.domain
+        work.advance(self.finder.store, self.note, work.Hold.OPERATIONS, switching=True)
+        begin_switch(domain)
+        deadline = time.monotonic() + LONGEST_PAUSE
+        while (job := domain.blockJobInfo(target, 0)) and job["cur"] != job["end"]:
+            if time.monotonic() > deadline:
+                end_switch(domain, resume=self.note.details["power"] == "running")
+                raise ResourceError(
+                    f"{self.vm.name}: the copy of its disk {self.disk['name']} can't keep up with the guest's "
+                    "writes; run this again when it writes less."
+                )
+            time.sleep(LOOK / 5)
+        domain.blockJobAbort(target, libvirt.VIR_DOMAIN_BLOCK_JOB_ABORT_PIVOT)
+        if not wait(self.decided, DEFINITION_SECONDS):
+            raise ResourceError(f"{self.vm.name} stays paused until its definition can be written; see the status.")
+        end_switch(domain, resume=self.note.details["power"] == "running")
 
-    def defined(self) -> bool:
-        """Change the definition; return whether that was possible."""
+    def decided(self) -> bool:
+        """Change the definition; return whether the store has answered."""
         try:
-            self.define()
-        except (ResourceError, binding().libvirtError):
+            decide(self.finder, self.vm, self.note)
+        except StoreSilent:
             return False
         return True
+
+
+class ColdMove(LiveMove):
+    """The move of a disk from the storage of the node where a VM is off. QEMU opens it, but the guest doesn't run."""
+
+    def copy(self) -> None:
+        """Start the domain paused. The end of the move ends it."""
+        with explained(f"domain {self.vm.name}"):
+            domain_of(self.finder, self.vm).createWithFlags(binding().VIR_DOMAIN_START_PAUSED)
+        self.vm = self.finder.get(self.vm.name)
+        super().copy()

@@ -11,29 +11,26 @@ Private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, explained
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import disks_of
+from ansible_collections.cairn.hci.plugins.module_utils.operations import work
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsChanged
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import DIRECT
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Elsewhere
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import StorageResource
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, warn
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.copy import Copy
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.definition import (
-    DiskMove,
-    discard_image,
     keeps_snapshots,
-    read_mark,
     source_place,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.transfer.mirror import LiveMove, stop_copy
+from ansible_collections.cairn.hci.plugins.module_utils.transfer.mirror import ColdMove, LiveMove
 
 # Snapshots of this kind were made by people; schedules replace the others.
 PRECIOUS = "manual"
@@ -75,45 +72,32 @@ class DiskPlaces(ClaimsChanged, StorageResource):
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the VMs that exist, with the place of each disk according to their definitions."""
         self.found = self.finder.find([item["name"] for item in wanted or []])
-        images = {item["name"]: [source_place(disk) for disk in item["disks"]] for item in wanted or []}
-        return {name: self.describe(vm, images[name]) for name, vm in self.found.items()}
+        moving = {note.vm for note in work.notes(self.finder.store, self.found) if note.job == work.Job.MOVE}
+        return {name: self.describe(vm) | {"moving": name in moving} for name, vm in self.found.items()}
 
-    def describe(self, vm: FoundVm, images: list[str]) -> Object:
-        """Describe a VM. `moved` has the old place of each new image, until the move is finished."""
-        disks = [disk for disk, _element in disks_of(ET.fromstring(vm.text))]
+    def describe(self, vm: FoundVm) -> Object:
+        """Describe a VM."""
         there = list_snapshots(self.storage, [vm.name]).get(vm.name, [])
         return {
             "name": vm.name,
             "running": vm.node is not None,
-            "disks": disks,
+            "disks": [disk for disk, _element in disks_of(ET.fromstring(vm.text))],
             "snapshots": [one["name"] for one in there if one["kind"] == PRECIOUS],
-            "moved": {path: mark for path in images if (mark := read_mark(self.storage, path))},
-            "left": sorted(self.left_of(images, {source_place(disk) for disk in disks})),
         }
-
-    def left_of(self, images: list[str], places: set[str]) -> Iterator[str]:
-        """Yield what is left of moves to other pools that were interrupted and are no longer wanted."""
-        for pool, there in self.storage.homes():
-            paths = {f"{pool}/{split(image)[1]}" for image in images if split(image)[1] in there}
-            yield from (path for path in paths - {*images, *places} if read_mark(self.storage, path) in places)
 
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:
         """Move each disk that is elsewhere. Raise ResourceError if that would lose somebody's snapshot."""
         if current is None:
             return []
-        changes = [Change(path, "unfinished copy", None, "discard") for path in current["left"]]
-        for disk, now in partners(wanted["disks"], current["disks"]):
-            old, new = source_place(now or disk), source_place(disk)
-            if old != new:
-                changes.append(Change(f"disks.{disk['name']}", old, new, "move"))
-            elif mark := current["moved"].get(new):
-                changes.append(Change(f"disks.{disk['name']}", mark, new, "finish"))
-        if any(change.action == "move" for change in changes) and current["running"] and current["snapshots"]:
+        pairs = partners(wanted["disks"], current["disks"])
+        places = {disk["name"]: (source_place(now or disk), source_place(disk)) for disk, now in pairs}
+        changes = [Change(f"disks.{name}", old, new, "move") for name, (old, new) in places.items() if old != new]
+        if changes and current["running"] and current["snapshots"]:
             raise ResourceError(
                 f"{current['name']}: its disks can't move while it runs, because its snapshot "
                 f"{current['snapshots'][0]} would be lost: stop the VM, or remove the snapshot."
             )
-        for change in (change for change in changes if change.action == "move"):
+        for change in changes:
             if current["snapshots"] and not keeps_snapshots(self.storage, change.before, change.after):
                 raise ResourceError(
                     f"{current['name']}: {change.before} can't move to {change.after}, because snapshots only move "
@@ -121,21 +105,29 @@ class DiskPlaces(ClaimsChanged, StorageResource):
                 )
         if changes and current["name"] in self.found:
             self.check_node(self.found[current["name"]], [disk["pool"] for disk in wanted["disks"]])
-            self.warn_of_caches(self.found[current["name"]], changes)
+            self.refuse_caches(self.found[current["name"]], changes)
+            # What an interrupted move has left is gone before this one gets its claim.
+            for change in () if current["moving"] else changes:
+                if self.storage.exists(change.after):
+                    raise ResourceError(
+                        f"{current['name']}: {change.before} can't move to {change.after}, because there is another "
+                        "image of this name; rename or remove that one."
+                    )
         return changes
 
-    def warn_of_caches(self, vm: FoundVm, changes: list[Change]) -> None:
+    def refuse_caches(self, vm: FoundVm, changes: list[Change]) -> None:
         """The target of a copy gets the cache mode of the running disk, and libvirt can't change that."""
-        leaving = [one for one in changes if one.after and self.storage.can(split(one.after)[0]).disk_type != "network"]
+        leaving = [one for one in changes if self.storage.can(split(one.after)[0]).disk_type != "network"]
         if vm.domain is None or not leaving:
             return
         with explained(f"domain {vm.name}"):
             caches = {source_place(disk): disk["cache"] for disk, _one in disks_of(ET.fromstring(vm.domain.XMLDesc()))}
         for change in leaving:
-            if (cache := caches.get(change.before) or caches.get(change.after)) not in (None, *DIRECT):
-                warn(
-                    f"{vm.name}: its disk {change.field.removeprefix('disks.')} keeps the cache mode {cache}, which "
-                    f"can lose writes if {split(change.after)[0]} gets full; migrate the VM, or stop and start it."
+            if (cache := caches.get(change.before)) not in (None, *DIRECT):
+                raise ResourceError(
+                    f"{vm.name}: its disk {change.field.removeprefix('disks.')} can't move to {split(change.after)[0]} "
+                    f"while the VM runs, because it would keep the cache mode {cache}, which loses writes if that pool "
+                    "gets full. Stop the VM for the move; or first give the disk 'cache: none', and restart the VM."
                 )
 
     def check_node(self, vm: FoundVm, pools: list[str]) -> None:
@@ -156,17 +148,10 @@ class DiskPlaces(ClaimsChanged, StorageResource):
 
     def apply(self, current: Object | None, wanted: Object, changes: list[Change]) -> None:
         """Move the disks of one VM, one after the other."""
-        vm, options = self.found[wanted["name"]], {disk["name"]: disk for disk in wanted["disks"]}
+        options = {disk["name"]: disk for disk in wanted["disks"]}
         for change in changes:
-            if change.action == "discard":
-                stop_copy(vm, change.field)
-                discard_image(self.storage, change.field)
-                continue
             disk = options[change.field.removeprefix("disks.")] | self.access()
-            if change.action == "finish":
-                DiskMove(self.finder, vm, change.before, disk).finish()
-            else:
-                self.move(self.finder.get(vm.name), change.before, disk)
+            self.move(self.finder.get(wanted["name"]), change.before, disk)
 
     def access(self) -> Object:
         """How libvirt opens RBD images; others ignore it."""
@@ -176,19 +161,5 @@ class DiskPlaces(ClaimsChanged, StorageResource):
         """Move one disk."""
         if vm.node is not None and vm.domain is None:
             raise ResourceError(f"{vm.name}: the libvirt of {vm.node}, where it runs, does not answer.")
-        if vm.domain is not None:
-            LiveMove(self.finder, vm, old, disk).run()
-        elif old.startswith("/"):
-            self.move_stopped(vm, old, disk)
-        else:
-            Copy(self.finder, vm, old, disk).run()
-
-    def move_stopped(self, vm: FoundVm, old: str, disk: Object) -> None:
-        """Move a disk from the storage of the node where a VM is defined. QEMU opens it, but the guest doesn't run."""
-        libvirt, domain = binding(), DiskMove(self.finder, vm, old, disk).domain()
-        with explained(f"domain {vm.name}"):
-            domain.createWithFlags(libvirt.VIR_DOMAIN_START_PAUSED)
-            try:
-                LiveMove(self.finder, self.finder.get(vm.name), old, disk).run()
-            finally:
-                domain.destroy()
+        kind = LiveMove if vm.domain is not None else ColdMove if old.startswith("/") else Copy
+        kind(self.finder, vm, old, disk).run()

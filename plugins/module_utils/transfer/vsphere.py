@@ -20,6 +20,8 @@ from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.image import serve
 from ansible_collections.cairn.hci.plugins.module_utils.image.format import SECTOR, used_parts
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim
+from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import path_of
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -142,15 +144,16 @@ class ArrivingVm(ArrivingImages):
         self.old = self.old | {"running": False}
         if not self.missing() and (not self.uncopied() or self.is_needed()):
             return
-        with self.alone():
+        with claim({self.params["name"]: Operation.CHANGE}), self.alone():
             if self.is_instant or self.urls:
                 self.show(next(iter(self.urls.values()), ""))
             if not (new := self.missing()):
                 return
             self.discard([disk for disk in new if path_of(disk) in self.there])
-            self.create(new)
-            if self.params["virtio"]:
-                self.convert()
+            with self.noted(new):
+                self.create(new)
+                if self.params["virtio"]:
+                    self.convert()
 
     def create(self, new: list[Object]) -> None:
         """Create volumes that are fetched as they are read, or else complete ones."""

@@ -13,6 +13,7 @@ from datetime import UTC, datetime
 from ansible_collections.cairn.hci.plugins.module_utils.base_images.images import sizes_here
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsFirst
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.pools.disposal import Way, disposing
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, UNFINISHED, path_of
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import TRASHED as IN_TRASH
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Elsewhere
@@ -106,6 +107,16 @@ class Trash(ClaimsFirst, StorageResource):
         """Return where the image will be."""
         is_deleted = wanted["state"] == ABSENT or (self.is_file(wanted) and wanted["state"] == TRASHED)
         return None if is_deleted else (current or {}) | {"in_trash": wanted["state"] == TRASHED}
+
+    def apply_all(self, work: list[tuple[Object | None, Object, list[Change]]]) -> None:
+        """Note the ways of each VM's volumes, and go them."""
+        ways = [
+            (vm, Way(path_of(wanted), current["id"], wanted["state"] == TRASHED))
+            for current, wanted, _changes in work
+            if current and wanted["state"] != ABSENT and (vm := vm_of(wanted["name"]))
+        ]
+        with disposing(ways):
+            super().apply_all(work)
 
     def apply(self, current: Object | None, wanted: Object, changes: list[Change]) -> None:
         """Move or delete one image."""

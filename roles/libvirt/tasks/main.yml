@@ -55,6 +55,9 @@
   # In check mode, the unit may not be installed yet.
   failed_when: _libvirt_guests is failed and not ansible_check_mode
 
+- name: Finish interrupted work on VMs by a timer
+  ansible.builtin.import_tasks: settle.yml
+
 - name: Protect VMs on bridges and overlays
   ansible.builtin.include_tasks: protection.yml
   when: cairn_plan.protection is not none or 'protection' in cairn_node.rules

@@ -26,6 +26,10 @@ libvirt_ceph_files:
 libvirt_command_files:
   - {path: /usr/local/lib/cairn/command.json, content: "{{ libvirt_command_settings | to_json(sort_keys=true) }}\n"}
   - {path: /usr/local/bin/cairn, content: "{{ 'command_line.main' | cairn.hci.launcher(flags='BI') }}", mode: "0755"}
+libvirt_settle_files:
+  - {path: /usr/local/sbin/cairn-settle, content: "{{ 'agent.settle' | cairn.hci.launcher(flags='BI') }}", mode: "0755"}
+  - {path: /etc/systemd/system/cairn-settle.service, content: "{{ lookup('ansible.builtin.file', 'cairn-settle.service', rstrip=false) }}"}
+  - {path: /etc/systemd/system/cairn-settle.timer, content: "{{ lookup('ansible.builtin.file', 'cairn-settle.timer', rstrip=false) }}"}
 libvirt_command_settings:
   nodes: "{{ cairn_plan.addresses | sort }}"
   monitors: "{{ cairn_plan.monitors | map(attribute='name') | sort }}"

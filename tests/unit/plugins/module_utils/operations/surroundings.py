@@ -14,11 +14,12 @@ from functools import partial
 from types import SimpleNamespace as Names
 
 from ansible_collections.cairn.hci.plugins.module_utils import basics, command
+from ansible_collections.cairn.hci.plugins.module_utils.agent import settle
 from ansible_collections.cairn.hci.plugins.module_utils.agent import vm as agent
 from ansible_collections.cairn.hci.plugins.module_utils.backup import snapshots
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import connection, release
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import journal, transfer
-from ansible_collections.cairn.hci.plugins.module_utils.operations import claiming, claims, stamps
+from ansible_collections.cairn.hci.plugins.module_utils.operations import claiming, claims, stamps, work
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves, power
 from ansible_collections.cairn.hci.plugins.module_utils.pools import storage
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph import pool as ceph_pool
@@ -26,7 +27,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph import volume
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, RECORD
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot import find, resource, rollback, still, take
-from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Outdated, StoreSilent
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import TIMEOUT_SECONDS
 from greenlet import getcurrent
 
@@ -106,11 +107,24 @@ class Store:
 
     def write(self, table, put, remove=()):
         self.reach()
+        self.change(table, put, remove)
+
+    def change(self, table, put, remove):
         self.tables[table] |= put
         for key in remove:
             self.tables[table].pop(key, None)
         if here().loses_answer():
             raise StoreSilent("the answer was lost")
+
+    def revision(self, table):
+        return self.tables["revisions"].get(table, 0)
+
+    def put(self, table, texts, remove, if_revision):
+        self.reach()
+        if if_revision != self.revision(table):
+            raise Outdated(table)
+        self.tables["revisions"][table] = if_revision + 1
+        self.change(table, {key: json.loads(text) for key, text in texts.items()}, remove)
 
 
 @contextmanager
@@ -201,6 +215,10 @@ class Finder(find.VmFinder):
     def __init__(self, *_cluster):
         super().__init__(opened(), "vms", here().cluster.nodes)
 
+    @property
+    def store(self):
+        return Store(TIMEOUT_SECONDS)
+
     def _registered(self):
         return {name: definition(vm) for name, vm in here().cluster.vms.items()}
 
@@ -275,6 +293,22 @@ class Wish(stamps.Wish):
     run: str = field(default_factory=lambda: str(next(kernel().numbers)))
 
 
+@dataclass(frozen=True)
+class Note(work.Note):
+    node: str = field(default_factory=lambda: here().host.name)
+    since: float = field(default_factory=now)
+
+
+def settle_note(note):
+    {work.Job.SNAPSHOT: take.settle, work.Job.ROLLBACK: rollback.settle}[note.job](Finder(), note)
+    return True
+
+
+def timer():
+    with open_store() as store:
+        settle.settle_all(store)
+
+
 CLOCK = Names(time=now, monotonic=now, sleep=lambda seconds: kernel().sleep(seconds))
 CLOCK.gmtime = CLOCK.strftime = nothing
 # Each module gets those that it has a name for.
@@ -295,6 +329,8 @@ SURROUNDINGS = {
     "ThreadPoolExecutor": lambda *_number: nullcontext(Names(map=in_turn, submit=Future)),
     "open_store": open_store,
     "Wish": Wish,
+    "Note": Note,
+    "import_module": lambda _name: Names(settle=settle_note),
     "libvirt": LIBVIRT,
     "_libvirt": lambda: LIBVIRT,
     "import_library": lambda *_names: LIBVIRT,
@@ -324,7 +360,7 @@ SURROUNDINGS = {
     **dict.fromkeys(("LOOK", "GLANCE", "LOOK_SECONDS"), 0.5),
 }
 MODULES = (agent, basics, claiming, claims, command, connection, find, power, release, resource, rollback)
-MODULES += (ceph_pool, ceph_volume, storage, snapshots, stamps, still, take, transfer)
+MODULES += (ceph_pool, ceph_volume, storage, snapshots, settle, stamps, still, take, transfer, work)
 
 
 def connect(uri):

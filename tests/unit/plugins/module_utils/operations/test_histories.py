@@ -19,7 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.snapshots import 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import arrival, release
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.transfer import Transfer
-from ansible_collections.cairn.hci.plugins.module_utils.operations import claims
+from ansible_collections.cairn.hci.plugins.module_utils.operations import claims, records, work
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import power
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import RECORD
@@ -39,6 +39,7 @@ PARAMS = {"pool": "vms", "nodes": [], "storage_vms": [], "by": "", "shutdown_tim
 POWERS = ("running", "stopped", "paused", "restarted", "powered_off", "reset")
 # Seconds in which all tasks must have ended.
 DEADLINE = 600
+SETTLE_SECONDS = 15
 
 
 def apply(kind, *items):
@@ -98,8 +99,8 @@ def begin(cluster, kind, vm):
         target = cluster.random.choice([node for node in nodes if node is not vm.home])
         return vm.serve(vm.home, Record(vm.name, target.name))
     vm.was_paused |= kind == "paused"
-    work = partial(switch, vm, kind) if kind in POWERS else partial(OTHERS[kind], vm)
-    return cluster.start(cluster.random.choice(nodes), kind, [vm.name], work)
+    task = partial(switch, vm, kind) if kind in POWERS else partial(OTHERS[kind], vm)
+    return cluster.start(cluster.random.choice(nodes), kind, [vm.name], task)
 
 
 # -- faults, each of which strikes before some step of a process
@@ -177,10 +178,12 @@ def come_to_rest(cluster):
     def busy():
         return any(task.alive for task in cluster.tasks) or any(vm.transfer or vm.pending for vm in vms)
 
-    deadline = kernel.now + DEADLINE
+    deadline, due = kernel.now + DEADLINE, kernel.now + SETTLE_SECONDS
     while busy() or any(vm.driver and vm.driver.alive for vm in vms):
         cluster.require(kernel.now < deadline, "deadlock")
         kernel.sleep(2)
+        if kernel.now > due:
+            due = settle(cluster) + SETTLE_SECONDS
     kernel.sleep(max(3, *(vm.hangs_until + 3 - kernel.now for vm in vms)))
     if any(guest.note for vm in vms for guest in vm.guests.values()):
         # The units have had their time.
@@ -190,6 +193,11 @@ def come_to_rest(cluster):
         for node in (node for node in cluster.nodes.values() if node.alive):
             cluster.start(node, "timer", list(cluster.vms), lambda: still.release_forgotten(Connection("qemu:")))
         kernel.sleep(10)
+    for _round in range(8):
+        if left := [note for note in notes(cluster) if not note.needs_person]:
+            kernel.sleep(settle(cluster) + SETTLE_SECONDS - kernel.now)
+    waiting = {note.vm for note in notes(cluster) if note.needs_person}
+    cluster.require(all(note.vm in waiting for note in left), "interrupted work is not settled")
     if cluster.tables[claims.TABLE]:
         kernel.sleep(50)
         node = next(node for node in cluster.nodes.values() if node.alive)
@@ -198,8 +206,20 @@ def come_to_rest(cluster):
         cluster.require(last.succeeded, "deadlock: a claim has outlived its holder")
 
 
+def notes(cluster):
+    return [note for vm, record in cluster.tables[records.TABLE].items() for note in work.notes_in(vm, record)]
+
+
+def settle(cluster):
+    """Let the timer of a node look for interrupted work, and return the time."""
+    if cluster.tables[records.TABLE]:
+        node = cluster.random.choice([node for node in cluster.nodes.values() if node.alive])
+        cluster.start(node, "settle", list(cluster.vms), surroundings.timer)
+    return cluster.kernel.now
+
+
 def claim_all():
-    with claims.claim(dict.fromkeys(here().cluster.vms, Operation.REMOVE)):
+    with claims.claim(dict.fromkeys(here().cluster.vms, Operation.STOP)):
         pass
 
 
@@ -306,7 +326,7 @@ HISTORIES = {
     rollback_is_held_up: 100,
     service_is_killed: 60,
     wider_claims: 50,
-    power_meets_rollback: 300,
+    power_meets_rollback: 500,
     power_off_meets_snapshot: 200,
     power_off_in_a_list: 10,
 }
@@ -336,10 +356,11 @@ MIGRATES_WHAT_IS_STILL = (Transfer._await_turn, "not read_note(domain) or", "Tru
 SNAPS_WHAT_MIGRATES = (arrival.is_migrating, "return NAMESPACE", "return False\n    NAMESPACE")
 KEEPS_LOOKING = (release.guard, " is not None:", ":")
 NEEDS_NO_NOTE = (still.Stillness._guard, "self._release()\n        raise", "pass")
+IS_NOT_SETTLED = (still.release_now, "if vm.domain is not None", "if False")
 # The histories, what they must find, and the mistakes. Several layers keep a copy from running, so it takes several.
 MUTATIONS = [
     (no_claims, "runs twice", RESUMES_COPIES, IGNORES_THE_NOTE, KEEPS_LOOKING, SNAPS_WHAT_MIGRATES, NEEDS_NO_NOTE),
-    (snapshot_is_lost, "runs twice", RESUMES_COPIES, MIGRATES_WHAT_IS_STILL),
+    (snapshot_is_lost, "runs twice", IS_NOT_SETTLED, RESUMES_COPIES, MIGRATES_WHAT_IS_STILL),
     (crowd, "another's task", (claims.obstacle, "return holder(own) or", "return None and")),
     (crowd, "another's task", (claims.is_covered, "return any(", "return operation == 'migration' or any(")),
     (anything, "deadlock", (claims.Claim._others, "> limit", "> 9999")),
@@ -347,10 +368,10 @@ MUTATIONS = [
     (service_is_killed, "another's task", (claims.Claim.attempt, " and not follows", "")),
     (wider_claims, "deadlock", (claims.is_deadlock, "in reached\n", "in ()\n")),
     (rollback_is_held_up, "overtaken", (claims.Claim._tidy, "if lost:", "if False:")),
-    (snapshot_is_lost, "left paused", (release.release_overdue, "in commands", "== THAW")),
-    (snapshot_is_lost, "left frozen", (release.release_overdue, "in commands", "== RESUME")),
-    (snapshot_is_lost, "left paused", (power_of, "Guest(vm.domain).is_kept_still()", "False")),
-    (snapshot_is_lost, "ends the pause", (Guest.hold, "write_note(self.domain, RESUME, None)", "pass")),
+    (snapshot_is_lost, "left paused", IS_NOT_SETTLED, (release.release_overdue, "in commands", "== THAW")),
+    (snapshot_is_lost, "left frozen", IS_NOT_SETTLED, (release.release_overdue, "in commands", "== RESUME")),
+    (snapshot_is_lost, "left paused", IS_NOT_SETTLED, (power_of, "Guest(vm.domain).is_kept_still()", "False")),
+    (snapshot_is_lost, "ends the pause", IS_NOT_SETTLED, (Guest.hold, "write_note(self.domain, RESUME, None)", "pass")),
     (power_meets_rollback, "undone", (power.switched_off, "!= one", "== 0")),
     (power_meets_rollback, "undone", (power.PoweredVms.plan, " and name not in self.turning", "")),
     (power_off_meets_snapshot, "torn", (still.Stillness._release, "held = False", "pass")),

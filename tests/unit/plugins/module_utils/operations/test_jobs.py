@@ -18,8 +18,7 @@ DISKS = [{"name": "disk0", "pool": "vms"}]
 
 @pytest.fixture(autouse=True)
 def _shared_store(cluster, monkeypatch):
-    for module in (power, rename):
-        monkeypatch.setattr(module, "open_store", lambda *_seconds: nullcontext(cluster.store))
+    monkeypatch.setattr(power, "open_store", lambda *_seconds: nullcontext(cluster.store))
     yield
     resource.WARNINGS.clear()
 
@@ -104,6 +103,6 @@ def test_a_renamed_vm_stays_off_and_does_not_come_back_under_its_old_name(cluste
     run = stamps.Wish()
     with claims.claim({"web1": Operation.RENAME}):
         stamps.stamp(cluster.store, stamps.Wish("alice"), stamps.POWER, ["web1"])
-        rename.pass_stamps_on("web1", "www1")
+        rename.pass_stamps_on(cluster.store, "web1", "www1", claims.held_since("web1"))
     assert stamps.newer(cluster.store, run, stamps.POWER, ["www1"])["www1"].by == "alice"
     assert stamps.newer(cluster.store, run, stamps.SETTINGS, ["web1", "www1"]).keys() == {"web1"}

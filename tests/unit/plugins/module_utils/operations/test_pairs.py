@@ -19,8 +19,8 @@ FOLDER, PACKAGE = ROOT / "plugins/module_utils", "ansible_collections.cairn.hci.
 # The methods of libvirt and librbd that change a guest, its definition or its disks, and our functions that call them.
 METHODS = """
 Stillness admit ask_to_stop attachDeviceFlags await_powers blockCopy blockResize createWithFlags createXML
-create_snap cut_power deep_copy defineXML destroy detachDeviceFlags discard_image flatten fsFreeze fsThaw
-hold_images let_go migrateToURI3 mirror_image_demote mirror_image_promote release_forgotten release_overdue
+create_snap cut_power deep_copy defineXML destroy detachDeviceFlags flatten fsFreeze fsThaw
+let_go migrateToURI3 mirror_image_demote mirror_image_promote release_forgotten release_overdue
 remove_snap remove_snapshots rename_image resume resume_guest rollback_to_snap suspend trash_move trash_restore
 undefineFlags updateDeviceFlags write_definitions copy_from remove_snapshot take_snapshot
 """
@@ -28,13 +28,14 @@ CHANGES = frozenset(METHODS.split())
 # The files that call them without naming an operation, each with the file that claims the VM for it.
 PARTS = {
     "backup/leftovers": "backup/job",
+    "agent/settlers": "agent/settle",
     "mirror/promote": "mirror/vm",
     **dict.fromkeys(("pools/ceph/pool", "pools/ceph/volume", "pools/directory/volume"), "snapshot/take"),
     "pools/ceph/trash": "trash/resource",
     "snapshot/rollback": "snapshot/resource",
     "snapshot/still": "snapshot/take",
     **dict.fromkeys(("libvirt/arrival", "libvirt/release"), "migrate/transfer"),
-    **dict.fromkeys(("libvirt/power", "libvirt/running", "pacemaker/vm"), "libvirt/domain"),
+    **dict.fromkeys(("libvirt/power", "libvirt/running", "pacemaker/removal", "pacemaker/vm"), "libvirt/domain"),
     **dict.fromkeys(("rbd/trash", "rbd/write"), "rbd/image"),
     **dict.fromkeys(("transfer/copy", "transfer/definition", "transfer/mirror"), "transfer/move"),
 }
@@ -54,7 +55,6 @@ UNCLAIMED = {
 ABOUT_VMS = ("backup", "libvirt", "mirror", "pacemaker", "rbd", "restore", "snapshot", "transfer", "trash")
 NO_CLAIM = {
     "Migrations": "it only asks for them, and the service claims each VM",
-    **dict.fromkeys(("ArrivingImages", "ArrivingVm"), "made before their VM; then the cluster's lock is held"),
     "SecureBootCertificates": "one write, which it refuses if anybody has the image open",
     **dict.fromkeys(("CephMirrors", "CibElements", "ClusterNodes", "LibvirtSecret", "TlsCertificate"), "not of a VM"),
 }
@@ -82,7 +82,9 @@ def operations(tree):
 
 
 def test_whatever_changes_a_vm_has_an_operation():
-    named = {name: operations(tree) for name, tree in trees().items() if name != "operations/pairs"}
+    named = {
+        name: operations(tree) for name, tree in trees().items() if name not in ("operations/pairs", "operations/work")
+    }
     without = {name for name, tree in trees().items() if changes_vms(tree) and not named.get(name)}
     assert sorted(without - PARTS.keys() - UNCLAIMED.keys()) == [], "claim the VM, or say here why not"
     assert [owner for owner in PARTS.values() if not named[owner]] == []

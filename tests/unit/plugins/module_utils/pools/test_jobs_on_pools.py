@@ -10,7 +10,6 @@ from types import SimpleNamespace
 from xml.etree import ElementTree as ET
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils import resource
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import domain
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import disks_of
@@ -196,19 +195,29 @@ def test_a_disk_moves_and_its_old_volume_is_in_the_trash(node):
 
 
 @pytest.mark.parametrize(
-    ("cache", "pool", "warned"), [("writeback", "nas", 1), ("none", "nas", 0), ("writeback", "vms", 0)]
+    ("cache", "pool", "refused"), [("writeback", "nas", True), ("none", "nas", False), ("writeback", "vms", False)]
 )
-def test_a_live_move_warns_of_the_cache_that_the_disk_keeps(node, monkeypatch, cache, pool, warned):
+def test_a_disk_does_not_move_live_with_a_cache_that_would_lose_writes(node, monkeypatch, cache, pool, refused):
     disk = f"<disk type='network'><driver cache='{cache}'/><source protocol='rbd' name='old/web1.disk0'/>"
     text = f"<domain><name>web1</name><devices>{disk}<target dev='vda'/></disk></devices></domain>"
     vm = find.FoundVm("web1", text, ("old/web1.disk0",), node="node2", domain=SimpleNamespace(XMLDesc=lambda: text))
-    warnings = []
     monkeypatch.setattr(find.VmFinder, "find", lambda *_names: {"web1": vm})
-    monkeypatch.setattr(resource, "WARNINGS", warnings)
-    assert node.run(DiskPlaces, moved(pool), check=True)
-    assert [text.startswith("web1: its disk disk0 keeps the cache mode writeback") for text in warnings] == [
-        True
-    ] * warned
+    if refused:
+        assert "it would keep the cache mode writeback" in node.refusal(DiskPlaces, moved(pool))
+    else:
+        assert node.run(DiskPlaces, moved(pool), check=True)
+
+
+@pytest.mark.parametrize(("pools", "cache"), [({}, "writeback"), ({"nas": CAPABILITIES["nfs"]}, "none")])
+def test_a_new_disk_in_ceph_can_move_live_to_the_other_pools(pools, cache):
+    item = {"name": "d", "pool": "vms", "image": "b"}
+    assert Normaliser({"name": "web1"}, None, None, {"pools": pools}).placed(item, {}, "d")["cache"] == cache
+
+
+def test_a_disk_does_not_take_the_place_of_another_volume(node):
+    node.define("lun")
+    node.storage["nas"].create("web1.disk0", MIB)
+    assert "there is another image of this name" in node.refusal(DiskPlaces, moved("nas"))
 
 
 def test_a_vm_that_has_kept_that_cache_waits_for_a_restart():

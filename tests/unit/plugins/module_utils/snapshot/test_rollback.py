@@ -19,7 +19,7 @@ def test_a_disk_that_still_needs_its_backup_keeps_its_name() -> None:
     pools: Any = Pools(vms={"web1.disk0": "a", "web1.disk1": "b"})
     pools["vms"].objects = {"rbd_header.a": {"size": b""}, "rbd_header.b": {"migration": b"..."}}
     with pytest.raises(ResourceError, match="disk1 is still being copied"):
-        rollback.hold_images(pools.storage, ["vms/web1.disk0", "vms/web1.disk1"])
+        rollback.refuse_used(pools.storage, ["vms/web1.disk0", "vms/web1.disk1"])
 
 
 @pytest.mark.parametrize(("state", "features", "rebuilt"), [(1, 61, True), (0, 61, False), (1, 5, False)])
@@ -43,10 +43,11 @@ def test_a_detached_disk_is_saved_before_it_is_rolled_back(monkeypatch: pytest.M
     disks = ["vms/web1.disk0", "vms/web1.disk1"]
     saved: list[str] = []
     pools = Pools(vms={"web1.disk0": "a", "web1.disk1": "b"})
-    finder: Any = SimpleNamespace(storage=pools.storage, get=lambda name: FoundVm(name, "", (disks[0],)))
+    finder: Any = SimpleNamespace(storage=pools.storage, store=pools.storage.store("vms"), find=lambda _names: {})
+    finder.get = lambda name: FoundVm(name, "", (disks[0],))
     monkeypatch.setattr(rollback, "take", lambda _finder, vm, _name, **_notes: saved.extend(vm.images))
-    for step in ("hold_images", "return_image", "let_start"):
+    for step in ("refuse_used", "rename_image", "turn", "return_image", "let_start"):
         monkeypatch.setattr(rollback, step, lambda *_given: None)
     snapshot = {"vm": "web1", "name": "good", "disks": disks}
-    rollback.Rollback(finder, {"by": ""}, [snapshot]).roll_back("web1", snapshot)
+    rollback.Rollback(finder, {"by": ""}, [snapshot]).run()
     assert saved == disks

@@ -14,6 +14,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot import take as 
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.still import NotStill
 
+from ....store import MemoryStore
+
 
 def test_a_snapshot_that_comes_too_late_does_not_stay_behind(monkeypatch: pytest.MonkeyPatch) -> None:
     did: list[str] = []
@@ -40,7 +42,9 @@ def test_a_snapshot_that_comes_too_late_does_not_stay_behind(monkeypatch: pytest
     monkeypatch.setattr(taking, "Stillness", Still)
     monkeypatch.setattr(taking, "check_pools_of", lambda *_vm: None)
     monkeypatch.setattr(taking, "remove_parts", lambda *_parts: did.append("remove"))
-    finder: Any = SimpleNamespace(storage=SimpleNamespace(volume=lambda _path, domain: nullcontext(image)))
+    finder: Any = SimpleNamespace(
+        storage=SimpleNamespace(volume=lambda _path, domain: nullcontext(image)), store=MemoryStore()
+    )
     with pytest.raises(ResourceError, match="no snapshot within"):
         taking.take(finder, FoundVm("web1", "", ("vms/web1.disk0",)), "x")
     assert did == ["go on", "late", "remove"]
@@ -71,7 +75,9 @@ def test_snapshots_of_different_moments_are_removed_and_taken_once_more(monkeypa
     monkeypatch.setattr(taking, "Stillness", Still)
     monkeypatch.setattr(taking, "check_pools_of", lambda *_vm: None)
     monkeypatch.setattr(taking, "remove_parts", lambda *_parts: (snapshots.clear(), notes.clear()))
-    finder = SimpleNamespace(storage=SimpleNamespace(volume=lambda _path, domain: nullcontext(image)))
+    finder = SimpleNamespace(
+        storage=SimpleNamespace(volume=lambda _path, domain: nullcontext(image)), store=MemoryStore()
+    )
     vm = FoundVm("web1", "", ("vms/web1.disk0",))
     if failures == 1:
         assert taking.take(finder, vm, "x").items() >= {"id": 2, "taken": True, "why": "too early"}.items()

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import DEFINITION, RECORD
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.transfer import copy
+from ansible_collections.cairn.hci.plugins.module_utils.transfer import definition
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.move import DiskPlaces
 
 WANTED: dict[str, Any] = {"name": "web1", "disks": [{"name": "disk0", "pool": "fast", "image": "web1.disk0"}]}
@@ -20,7 +20,7 @@ def disk(name: str = "disk0", **place: str) -> dict[str, Any]:
 
 
 def vm(*disks: dict[str, Any], **changes: Any) -> dict[str, Any]:
-    return {"name": "web1", "running": True, "disks": list(disks), "snapshots": [], "moved": {}, "left": []} | changes
+    return {"name": "web1", "running": True, "disks": list(disks), "snapshots": [], "moving": False} | changes
 
 
 def plan(current: dict[str, Any] | None) -> list[tuple[str, Any, Any, str]]:
@@ -38,16 +38,6 @@ def plan(current: dict[str, Any] | None) -> list[tuple[str, Any, Any, str]]:
         (vm(disk(pool="vms", image="web1.disk0")), [("disks.disk0", "vms/web1.disk0", "fast/web1.disk0", "move")]),
         # Others have created it, without our names.
         (vm(disk("vda", file="/srv/a.qcow2")), [("disks.disk0", "/srv/a.qcow2", "fast/web1.disk0", "move")]),
-        # An earlier run died before the old disk was gone.
-        (
-            vm(disk(pool="fast", image="web1.disk0"), moved={"fast/web1.disk0": "vms/web1.disk0"}),
-            [("disks.disk0", "vms/web1.disk0", "fast/web1.disk0", "finish")],
-        ),
-        # Another one died while it copied to a pool that is no longer wanted.
-        (
-            vm(disk(pool="fast", image="web1.disk0"), left=["slow/web1.disk0"]),
-            [("slow/web1.disk0", "unfinished copy", None, "discard")],
-        ),
     ],
 )
 def test_the_plan(current: dict[str, Any] | None, changes: list[tuple[str, Any, Any, str]]) -> None:
@@ -64,8 +54,6 @@ def test_a_snapshot_that_somebody_took_is_not_lost() -> None:
 def test_snapshots_only_follow_the_disk_that_has_moved() -> None:
     notes = {RECORD: '["vms/a.data", "vms/a.data2"]', DEFINITION: "<source name='vms/a.data'/>"}
     image = SimpleNamespace(notes=notes.copy, set_note=notes.__setitem__)
-    storage = SimpleNamespace(volume=lambda _path: nullcontext(image))
-    found = SimpleNamespace(images=["vms/a.data"])
-    move: Any = SimpleNamespace(storage=storage, vm=found, old="vms/a.data", new="fast/a.data")
-    copy.Copy.correct_records(move)
+    storage: Any = SimpleNamespace(volume=lambda _path: nullcontext(image), exists=bool)
+    definition.correct_records(storage, "fast/a.data", "vms/a.data", "fast/a.data")
     assert list(notes.values()) == ['["fast/a.data", "vms/a.data2"]', "<source name='fast/a.data'/>"]

@@ -40,6 +40,7 @@ class Pools(dict):
     """One pool, with its images by name; also the binding."""
 
     cluster = None
+    names = frozenset(["vms"])
 
     def __init__(self):
         super().__init__(vms={})

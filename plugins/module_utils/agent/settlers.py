@@ -1,0 +1,49 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What finishes or undoes each job after an interruption. Each can be interrupted itself, and then runs again."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import closing
+
+from ansible_collections.cairn.hci.plugins.module_utils.backup import job as backup
+from ansible_collections.cairn.hci.plugins.module_utils.command_line.common import members
+from ansible_collections.cairn.hci.plugins.module_utils.operations.work import Job, Note
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import removal
+from ansible_collections.cairn.hci.plugins.module_utils.pools import creation, disposal
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Elsewhere
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
+from ansible_collections.cairn.hci.plugins.module_utils.restore import replacement
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot import clone, rename, rollback, take
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import home_pool, options_here
+from ansible_collections.cairn.hci.plugins.module_utils.transfer import definition
+
+TIMEOUT_SECONDS = 30
+SETTLERS: dict[str, Callable[[VmFinder, Note], None]] = {
+    Job.SNAPSHOT: take.settle,
+    Job.BACKUP: backup.settle,
+    Job.ROLLBACK: rollback.settle,
+    Job.RESTORE: lambda finder, note: replacement.settle(finder.storage, finder.store, note),
+    Job.RENAME: rename.settle,
+    Job.MOVE: definition.settle,
+    Job.CLONE: clone.settle,
+    Job.IMPORT: lambda finder, note: creation.settle(finder.storage, note),
+    Job.REMOVE: lambda finder, note: removal.settle(finder.store, note),
+    Job.TRASH: lambda finder, note: disposal.settle(finder.storage, note),
+}
+
+
+def settle(note: Note) -> bool:
+    """Settle the work on a claimed VM. Return False if only another node can."""
+    with (
+        closing(Storage(options_here(TIMEOUT_SECONDS)).open(cache=False)) as storage,
+        VmFinder(storage, home_pool(), members().nodes) as finder,
+    ):
+        try:
+            SETTLERS[note.job](finder, note)
+        except Elsewhere:
+            return False
+    return True
