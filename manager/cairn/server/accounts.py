@@ -7,9 +7,13 @@ from collections.abc import Iterator, Sequence
 from threading import Lock
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.quotas import VARIABLE as QUOTAS
+
 from cairn import words
 from cairn.errors import Conflict, Forbidden, Missing, Refused
 from cairn.models import Account, AccountEdit, Problem, Role, User
+from cairn.server.inventory.quotas import quotas_in
+from cairn.server.inventory.setup import edits_for
 from cairn.server.inventory.users import written
 from cairn.server.manager import Manager
 from cairn.server.people import ITSELF, passwords
@@ -195,7 +199,11 @@ def _commit(parts: Manager, author: User, title: str, people: Sequence[Person]) 
         raise Conflict(
             "The inventory has other users than the manager. Apply the change that was pushed, or push yours."
         )
-    draft = parts.inventory.draft_files([], written(before, _entries(old), _entries(people)), before.commit)
+    # The quota of a tenant goes with the tenant.
+    gone = {one.name for one in old} - {one.name for one in people if one.vms is not None} - before.groups.keys()
+    quotas = edits_for(before, {(QUOTAS, one.name): None for one in quotas_in(before) if one.name in gone})
+    files = written(before, _entries(old), _entries(people), also=quotas)
+    draft = parts.inventory.draft_files([], files, before.commit)
     if draft.problems:
         raise Refused(*draft.problems)
     if [Person.model_validate(one) for one in draft.after.users or []] != people:

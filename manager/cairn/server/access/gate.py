@@ -66,10 +66,11 @@ FOR_EVERYBODY = {
     "GET /",
     "GET /new",
     "POST /new",
+    "GET /quotas",
     "GET /search",
     "GET /selection",
     "GET /vms",
-    *(f"PART {name}" for name in ("alarms", "clock", "vms")),
+    *(f"PART {name}" for name in ("alarms", "clock", "quotas", "vms")),
     # Changes, runs and the history
     "GET /api/v1/changes",
     "POST /api/v1/changes",

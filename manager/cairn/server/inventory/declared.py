@@ -47,6 +47,7 @@ class Declared:
     clusters: list[dict[str, Any]] | None = field(default=None, repr=False)  # manager_clusters, likewise
     trusts: list[dict[str, Any]] | None = field(default=None, repr=False)  # manager_trusts
     manager_groups: list[str] = field(default_factory=list, repr=False)
+    manager_given: list[str] = field(default_factory=list, repr=False)  # which variables the manager has
     shown: Callable[[dict[str, Any]], dict[str, Any]] = field(default=dict, repr=False)  # of a group's variables
     outline: Outline | None = field(default=None, repr=False)  # None if each change needs the whole inventory
 
@@ -266,4 +267,5 @@ def understand(
         clusters=of_manager("clusters", []),
         trusts=of_manager("trusts", []),
         manager_groups=answer.get("manager", {}).get("groups", []),
+        manager_given=answer.get("manager", {}).get("given", []),
     )

@@ -279,7 +279,7 @@ class Inventory:
         edits = [understood(edit) for edit in edits]
         before = self.declared(base)
         check_read(before.findings)
-        files, warnings, known = edited(before, edits)
+        files, warnings, known = edited(before, [self._sealed(edit) for edit in edits])
         check_sizes(files)
         after = None
         if files and all(before.is_power(edit) for edit in edits):  # A stop shouldn't wait for Ansible.
@@ -289,6 +289,12 @@ class Inventory:
             after = self._read_vms(before, edits, known)
         after = after or self.draft_files(edits, files, before.commit).after
         return Draft(edits, files, before, after, self.secrets, self.live, warnings)
+
+    def _sealed(self, edit: Edit) -> Edit:
+        """Return an edit of nodes or the manager with its secrets encrypted, if the manager has a password for that."""
+        own = {name: value for name, value in edit.settings.items() if not name.startswith("vm_")}
+        sealed = self.secrets.sealed("", own, self.reader.encrypt) if self.reader.has_vault else {}
+        return edit.model_copy(update={"settings": edit.settings | sealed})
 
     def draft_files(self, edits: Sequence[Edit], files: Mapping[str, str | None], base: str | None = None) -> Draft:
         """Return new texts of files as a draft. Raise Refused if the inventory could then not be read."""

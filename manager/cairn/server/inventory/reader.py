@@ -53,6 +53,15 @@ class Reader:
         }
         return self._ask(question)
 
+    @property
+    def has_vault(self) -> bool:
+        """Whether the manager has a password for Ansible Vault."""
+        return self.settings.vault.exists() and self.settings.vault.stat().st_size > 1
+
+    def encrypt(self, text: str) -> str:
+        """Return a text encrypted with that password."""
+        return str(self._ask({"encrypt": text})["encrypted"])
+
     def fork(self, module: str, argument: Any) -> None:
         """Call `start(argument)` of one of the `modules`, and then its result in a process that survives this one."""
         self._ask({"module": module, "argument": argument})
@@ -83,7 +92,6 @@ class Reader:
     def _start(self) -> subprocess.Popen[bytes]:
         if self._process and self._process.poll() is None:
             return self._process
-        vault = self.settings.vault
         environment = {
             "PATH": os.environ.get("PATH", os.defpath),
             "HOME": os.environ.get("HOME", str(self.settings.home)),
@@ -91,7 +99,7 @@ class Reader:
             "ANSIBLE_CONFIG": str(CONFIG),
             "ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED": "false",  # The worker says it, with file and line.
             "ANSIBLE_LOCAL_TEMP": str(self.settings.home / "inventory/ansible"),
-            **({"ANSIBLE_VAULT_PASSWORD_FILE": str(vault)} if vault.exists() and vault.stat().st_size > 1 else {}),
+            **({"ANSIBLE_VAULT_PASSWORD_FILE": str(self.settings.vault)} if self.has_vault else {}),
         }
         places = (self.settings.collections.resolve(), WORKER, WORKER.parents[3])
         self._process = process = subprocess.Popen(

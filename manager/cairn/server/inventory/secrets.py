@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from functools import cache, lru_cache
 from typing import Any
 
@@ -11,6 +11,7 @@ import yaml
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import new_name
 
 from cairn.server.inventory.files.document import CannotEdit, parse
+from cairn.server.inventory.files.text import Encrypted
 from cairn.server.texts import HIDDEN, hide_logins
 
 # These say nothing, whatever their names, such as cloud-init's lock_passwd.
@@ -49,6 +50,15 @@ class Secrets:
         if isinstance(value, str):
             return hide_logins(value)
         return [self.hide(item) for item in value] if isinstance(value, list) else value
+
+    def sealed(self, name: str, value: Any, encrypt: Callable[[str], str]) -> Any:
+        """Return the value of a variable or option with its new secrets encrypted."""
+        if isinstance(value, Mapping):
+            return {key: self.sealed(key, item, encrypt) for key, item in value.items()}
+        if isinstance(value, list):
+            return [self.sealed(name, item, encrypt) for item in value]
+        is_new = isinstance(value, str) and value not in ("", HIDDEN)
+        return Encrypted(encrypt(value)) if is_new and self.is_secret(name) else value
 
     def _hide_lines(self, text: str) -> list[str]:
         """Return the lines of a file without the secrets in it."""

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any
 
 import yaml
 
 from cairn.errors import Refused
+from cairn.models import Edit
 from cairn.server.inventory.declared import Declared
 from cairn.server.inventory.files.edits import Editor
 from cairn.server.inventory.files.steps import Step, patch
@@ -14,8 +16,10 @@ from cairn.server.inventory.files.steps import Step, patch
 Entries = list[dict[str, Any]]
 
 
-def written(declared: Declared, old: Entries, new: Entries, variable: str = "manager_users") -> dict[str, str | None]:
-    """Return the new text of the file with the list. `old` is what it means now; one entry differs in `new`."""
+def written(
+    declared: Declared, old: Entries, new: Entries, variable: str = "manager_users", also: Sequence[Edit] = ()
+) -> dict[str, str | None]:
+    """Return the new texts of the files. `old` is what the list means now; one entry differs in `new`."""
     editor, managers = Editor(declared), declared.groups.get("manager")
     if not managers:
         raise Refused(f"The inventory has no group manager, whose variable {variable} is.")
@@ -36,4 +40,4 @@ def written(declared: Declared, old: Entries, new: Entries, variable: str = "man
     else:
         raise Refused(f"{variable} is set in an encrypted or generated part of the inventory; change it there.")
     editor.change(place, variable, "manager", steps)
-    return {place.file: editor.write(place.file)}
+    return editor.apply(also)

@@ -9,9 +9,12 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import som
 
 from cairn.models import Edit, Effect, EffectCode, Restart
 from cairn.server.inventory.declared import Declared, disk_names, disks_of
+from cairn.server.texts import HIDDEN
 
 NAMES = {"vm_vcpus": "CPUs", "vm_vcpus_max": "max. CPUs", "vm_memory_max": "max. memory", "ansible_host": "address"}
 NAMES |= {"vm_nics": "networks", "vm_cdroms": "CDs", "vm_os": "operating system"}
+# The variables that have things by their names, and what these are.
+ENTRIES = {"vm_images": "image", "preflight_quotas": "quota", "ceph_pools": "pool", "storage_pools": "pool"}
 POWER = {"running": "started", "stopped": "stopped", "paused": "paused"}
 USUAL = {"bus": "virtio", "discard": True}
 
@@ -21,6 +24,8 @@ def title_of(edits: Sequence[Edit], before: Declared, after: Declared, there: Se
     found: dict[str, list[str]] = {}
     for edit in edits:
         old, new = (declared.find(edit.host) or {} for declared in (before, after))
+        if "ceph_pools" in edit.settings:  # The first pool exists without being written.
+            old = {"ceph_pools": before.specs["ceph_pools"]["default"]} | old
         known = [disk for vm, _dot, disk in (image.rpartition(".") for image in there) if vm == edit.host]
         what = _describe(edit, old, new, "node" if edit.host in after.nodes else "VM", known)
         found.setdefault(what, []).append(edit.host)
@@ -42,7 +47,13 @@ def _describe(edit: Edit, before: Mapping[str, Any], after: Mapping[str, Any], k
     if "vm_disks" in edit.settings and not edit.whole_group:
         before, after = ({**values, "vm_disks": disks_of(values)} for values in (before, after))
     parts = (phrase(name, before.get(name), after.get(name), known) for name in edit.settings)
-    return some([part for part in parts if part]) or "unchanged"
+    # Two secrets look alike.
+    hidden = [_word(name) for name in edit.settings if HIDDEN in str(after.get(name))]
+    return some([part for part in parts if part] or hidden) or "unchanged"
+
+
+def _word(name: str) -> str:
+    return NAMES.get(name) or name.removeprefix("vm_").replace("_", " ")
 
 
 def phrase(name: str, old: Any, new: Any, known: Sequence[str] = ()) -> str:
@@ -53,12 +64,11 @@ def phrase(name: str, old: Any, new: Any, known: Sequence[str] = ()) -> str:
         return POWER.get(new, str(new))
     if name == "vm_disks" and isinstance(old, list) and isinstance(new, list):
         return some(list(_disks(old, new, known))) or "disks"
-    if name == "vm_images" and isinstance(old or {}, dict) and isinstance(new or {}, dict):
-        return some(list(_images(old or {}, new or {})))
-    word = NAMES.get(name) or name.removeprefix("vm_").replace("_", " ")
-    if any(isinstance(value, list | dict) for value in (old, new)):
-        return word
-    return f"{word} {arrow(old, new)}"
+    if name in ENTRIES and isinstance(old or {}, dict) and isinstance(new or {}, dict):
+        return some(list(_entries(ENTRIES[name], old or {}, new or {})))
+    if any(isinstance(value, list | dict) or value == HIDDEN for value in (old, new)):
+        return _word(name)
+    return f"{_word(name)} {arrow(old, new)}"
 
 
 def _disks(old: Sequence[Mapping[str, Any]], new: Sequence[Mapping[str, Any]], known: Sequence[str]) -> Iterable[str]:
@@ -74,10 +84,11 @@ def _disks(old: Sequence[Mapping[str, Any]], new: Sequence[Mapping[str, Any]], k
     yield from (f"{name} detached" for name in before if name not in after)
 
 
-def _images(old: Mapping[str, Any], new: Mapping[str, Any]) -> Iterable[str]:
+def _entries(kind: str, old: Mapping[str, Any], new: Mapping[str, Any]) -> Iterable[str]:
     for name in {**old, **new}:
         if old.get(name) != new.get(name):
-            yield f"image {name} {'added' if name not in old else 'changed' if name in new else 'removed'}"
+            stays = name in new and not (isinstance(new[name], dict) and new[name].get("state") == "absent")
+            yield f"{kind} {name} {'added' if name not in old else 'changed' if stays else 'removed'}"
 
 
 def image_effects(edits: Iterable[Edit], before: Declared, after: Declared) -> Iterator[Effect]:

@@ -26,7 +26,7 @@ from ansible.errors import AnsibleError
 from ansible.inventory.helpers import sort_groups
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
-from ansible.parsing.vault import AnsibleVaultError, EncryptedString, is_encrypted
+from ansible.parsing.vault import AnsibleVaultError, EncryptedString, VaultLib, is_encrypted
 from ansible.vars.hostvars import HostVars, HostVarsVars
 from ansible.vars.manager import VariableManager
 from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
@@ -222,7 +222,7 @@ def of_manager(found: InventoryManager, managers: Mapping[str, Any]) -> dict[str
     for name, host in managers.items():
         lists = {one: f"manager_{one}" for one in ("users", "clusters", "trusts")}
         values = {one: without_unset(schema_of(key).spec(key), host.get(key) or []) for one, key in lists.items()}
-        return {"groups": order(found, name), **for_json(values)}
+        return {"groups": order(found, name), "given": sorted(host.given), **for_json(values)}
     return {}
 
 
@@ -304,6 +304,19 @@ def located(error: AnsibleError) -> Problem:
     return Problem("unread", text=text)
 
 
+def encrypt(text: str) -> str:
+    """Return a text as Ansible Vault encrypts it with the manager's password, as JSON."""
+    known = CLI.setup_vault_secrets(Loader(), vault_ids=list(constants.DEFAULT_VAULT_IDENTITY_LIST), auto_prompt=False)
+    return json.dumps({"encrypted": VaultLib(known).encrypt(text).decode()})
+
+
+def respond(question: Mapping[str, Any], specs: DataLoader, output: TextIO) -> str:
+    """Return the answer to a question of any kind."""
+    if "module" in question:
+        return detach(question, output)
+    return encrypt(question["encrypt"]) if "encrypt" in question else reply(question, specs)
+
+
 def detach(question: Mapping[str, Any], output: TextIO) -> str:
     """Start the work of a module in a process that outlives the server, and has none of its pipes."""
     work = import_module(question["module"]).start(question["argument"])
@@ -334,7 +347,7 @@ def serve() -> None:
         child = os.fork()
         if child == 0:
             question = json.loads(line)
-            print(detach(question, output) if "module" in question else reply(question, specs), file=output, flush=True)
+            print(respond(question, specs, output), file=output, flush=True)
             os._exit(0)
         if os.waitpid(child, 0)[1]:
             print("{}", file=output, flush=True)

@@ -135,6 +135,8 @@ class Entry:
             return ""
         if not edits[0].new and "ansible_host" in edits[0].settings and edits[0].settings.keys() <= ADDRESSES:
             return f"/vms/{edits[0].host}/items/vm_nics/0"
+        if edits[0].whole_group and not all(name.startswith("vm_") for name in edits[0].settings):
+            return ""
         place = "groups" if edits[0].whole_group else "vms"
         form = "/new" if edits[0].new else f"/{place}/{edits[0].host}/settings/{','.join(edits[0].settings)}"
         return f"{form}?again={self.change.id}"

@@ -25,6 +25,7 @@ from cairn.server.inventory import Declared
 from cairn.server.manager import Manager, Parts
 from cairn.server.overview import Overview
 from cairn.server.peers.addresses import below
+from cairn.server.people.tenant import tenancy_of
 from cairn.server.web import diffs
 from cairn.server.web.entry import Entry
 from cairn.server.web.fields import label
@@ -59,6 +60,7 @@ PLACES = [
     ("Networks", "/networks"),
     ("Maintenance", "/do"),
     ("Tasks", "/history"),
+    ("Setup", "/setup"),
 ]
 
 
@@ -180,7 +182,8 @@ class View:
     def places(self) -> list[tuple[str, str]]:
         """The main pages that the user may see."""
         if not self.whole:
-            return [place for place in PLACES if place[1] in ("/vms", "/history")]
+            own = [place for place in PLACES if place[1] in ("/vms", "/history")]
+            return [*own, ("Quotas", "/quotas")] if tenancy_of(self.user).quotas() else own
         places = [place for place in PLACES if self.runs_vms or place[1] not in ("/vms", "/networks")]
         return [*places, ("Grafana", "/grafana")] if self.parts.settings.grafana_port and not self.user.via else places
 

@@ -93,7 +93,9 @@ def check_defaults(desk: Desk, action: str, values: dict[str, str]) -> None:
     """A form that shows a VM changes nothing by itself. One that adds or removes something does only that."""
     before = desk.parts.inventory.declared()
     found = desk.post(action, values)
-    if action.startswith("/networks/"):  # Those that can be removed are in use.
+    if action.startswith(("/backups/", "/pools/", "/quotas/")):  # test_setup.py fills them in.
+        assert found == "", action
+    elif action.startswith("/networks/"):  # Those that can be removed are in use.
         assert isinstance(found, str), action
         assert ("is used by" in found) == action.endswith("/remove"), action
     elif (

@@ -10,7 +10,7 @@ import yaml
 
 from cairn.server.inventory.files.document import Document, name_of, nodes_in, pairs
 from cairn.server.inventory.files.steps import Step
-from cairn.server.inventory.files.text import TEMPLATE
+from cairn.server.inventory.files.text import TEMPLATE, Encrypted
 from cairn.server.texts import HIDDEN, lacks_login
 from cairn.values import BINARY, NOT_FINITE
 
@@ -44,6 +44,7 @@ def stand_in(document: Document | None, steps: list[Step], old: Any) -> str:
 
 def warnings(document: Document | None, steps: list[Step]) -> Iterator[str]:
     """Yield what the steps replace with a plain value, as the rest of a sentence about the setting."""
+    steps = [step for step in steps if not any(isinstance(word, Encrypted) for word in words_in(step.value))]
     for node in replaced(document, steps, "put", *(["drop"] if any(step.verb == "add" for step in steps) else [])):
         line = node.start_mark.line + 1
         if node.tag.startswith("!vault") or any(name_of(key) == "__ansible_vault" for key, _other in pairs(node)):

@@ -10,6 +10,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import new_vms
 from cairn.errors import Missing
 from cairn.models import Edit, Problem
 from cairn.server.inventory.declared import SHARED, Declared
+from cairn.server.inventory.setup import RECEIVERS
 from cairn.words import hint
 
 NAME = re.compile(r"[a-z0-9][a-z0-9._-]{0,249}", re.IGNORECASE)
@@ -31,6 +32,12 @@ def objection(edit: Edit, declared: Declared, renamed: str = "") -> str:
         if edit.group != "vms" and host not in declared.groups.get(edit.group, ()):
             return f"{host} is not in {edit.group}, and only a new host gets a group here; move it with git."
         return ""
+    return _objection_to_new(edit, declared, renamed)
+
+
+def _objection_to_new(edit: Edit, declared: Declared, renamed: str) -> str:
+    """Return why there can't be a new host with this name in this group, if so."""
+    host = edit.host
     if not NAME.fullmatch(host):
         return f"{host!r} is not a name for a host; use up to 250 letters, digits, dots, hyphens and underscores."
     if host in declared.order or host in declared.groups or host in declared.layout.hosts:
@@ -83,6 +90,7 @@ def check_group(edit: Edit, declared: Declared) -> Iterator[Problem]:
     hosts = set(declared.groups[edit.host])
     for name in edit.settings:
         there = hosts & (declared.vms if name.startswith("vm_") else declared.nodes).keys()
+        there = hosts.intersection(declared.groups.get("manager", [])) if name in RECEIVERS else there
         first = name in SHARED and edit.host in ("vms", "all")  # The images come before the first VM.
         # A VM is removed by its name only.
         if name not in declared.specs or name in ("vm_state", "vm_from") or not (there or first):

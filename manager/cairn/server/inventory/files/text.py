@@ -33,6 +33,12 @@ class Splice:
     entry: Path = ()  # what it adds to a dictionary or takes out, if its neighbours may come or go at the same time
 
 
+class Encrypted(str):
+    """What Ansible Vault has made of a secret."""
+
+    __slots__ = ()
+
+
 class Dumper(yaml.SafeDumper):
     """Writes values that Ansible takes as they are."""
 
@@ -49,6 +55,7 @@ def _represent_text(dumper: yaml.SafeDumper, text: str) -> yaml.Node:
 
 
 Dumper.add_representer(str, _represent_text)
+Dumper.add_representer(Encrypted, lambda dumper, text: dumper.represent_scalar("!vault", str(text), style='"'))
 
 
 def _tagged(document: Document, value: Any) -> Any:
@@ -57,9 +64,11 @@ def _tagged(document: Document, value: Any) -> Any:
         if any(str(name).startswith("__ansible_") for name in value):
             raise CannotEdit(None, "in JSON, Ansible reserves the keys that begin with __ansible_; use another key.")
         return {name: _tagged(document, item) for name, item in value.items()}
-    if isinstance(value, str) and TEMPLATE.search(value):
+    if isinstance(value, Encrypted) and not document.mark:
+        return {"__ansible_vault": value}
+    if isinstance(value, str) and (isinstance(value, Encrypted) or TEMPLATE.search(value)):
         if document.mark:  # Ansible then reads the file as YAML, without the tags of JSON.
-            raise CannotEdit(None, "this text would become a template; save the file without a byte order mark first.")
+            raise CannotEdit(None, "this text would be misread; save the file without a byte order mark first.")
         return {"__ansible_unsafe": value}
     return [_tagged(document, item) for item in value] if isinstance(value, list) else value
 

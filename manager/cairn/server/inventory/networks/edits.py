@@ -18,6 +18,7 @@ from cairn.server.inventory.inventory import Inventory
 from cairn.server.inventory.networks.kinds import ABSENT, KINDS, VARIABLES, Kind
 from cairn.server.inventory.networks.parts import Options, differences, on_node, part_of, parts_of, variants
 from cairn.server.inventory.secrets import Secrets
+from cairn.server.inventory.words import ENTRIES
 from cairn.words import hint, names
 
 NAME = re.compile(r"[A-Za-z][A-Za-z0-9_-]{0,62}")
@@ -199,11 +200,11 @@ def _holders(declared: Declared, kind: Kind, wish: NetworkEdit) -> dict[str, str
 
 
 def rebased(edits: Sequence[Edit], base: Declared, head: Declared) -> list[Edit]:
-    """Return edits that keep what others have changed about networks and images since they were made."""
+    """Return edits that keep what others have changed about networks, images, pools and quotas since they were made."""
     found = []
     for edit in edits:
         settings = dict(edit.settings)
-        for variable in {*VARIABLES, "vm_images"} & settings.keys():
+        for variable in {*VARIABLES, *ENTRIES} & settings.keys():
             old, theirs = (one.lean(variable, (one.find(edit.host) or {}).get(variable)) or {} for one in (base, head))
             if variable == ABSENT:
                 lists = (dict.fromkeys(one or ()) for one in (old, settings[variable], theirs))

@@ -44,6 +44,13 @@ def drawer(view: View, template: str, *about: str, **context: Any) -> Response:
     return view.page(f"pages/{page}.html", back=back, drawer=f"drawers/{template}.html", **beneath | context)
 
 
+def drawer_over(view: View, page: str, template: str, **context: Any) -> Response:
+    """Answer with a drawer: alone if a page asks for it, else over a page that needs no values."""
+    if view.request.headers.get("hx-request"):
+        return view.page(f"drawers/{template}.html", back=f"/{page}", **context)
+    return view.page(f"pages/{page}.html", back=f"/{page}", drawer=f"drawers/{template}.html", **context)
+
+
 @router.get("/changes/{identity}")
 @router.get("/runs/{identity}")
 def show(view: Look, identity: str, said: str = "") -> Response:

@@ -21,6 +21,7 @@ from cairn.server.inventory.networks.parts import Options, differences, part_of,
 from cairn.server.web.entries import change_of
 from cairn.server.web.fields import Field
 from cairn.server.web.live import part
+from cairn.server.web.pages.drawer import drawer_over
 from cairn.server.web.predicted import Answers
 from cairn.server.web.proposals import propose
 from cairn.server.web.rules import read_rules, rows
@@ -68,13 +69,6 @@ def lans(view: View) -> dict[str, Any]:
     }
 
 
-def _drawer(view: View, template: str, **context: Any) -> Response:
-    """Answer with a drawer: alone if a page asks for it, else over the networks."""
-    if view.request.headers.get("hx-request"):
-        return view.page(f"drawers/{template}.html", back="/networks", **context)
-    return view.page("pages/networks.html", back="/networks", drawer=f"drawers/{template}.html", **context)
-
-
 def _kind(view: View, kind: str) -> Kind:
     """Return a kind, for those who may change the networks."""
     view.check(Role.CHANGE)
@@ -117,7 +111,7 @@ def _form(view: View, kind: Kind, name: str, options: Options, there: NetworkPar
         "protocols": words.PROTOCOLS,
         "peers": [one.name for one in parts_of(declared) if KINDS[one.kind].is_peer],
     }
-    return _drawer(view, "network", **context, **more)
+    return drawer_over(view, "networks", "network", **context, **more)
 
 
 def _typed(fields: dict[str, Field], kind: Kind, given: Mapping[str, str], before: Options) -> Options:
@@ -163,7 +157,7 @@ def _propose(view: View, kind: Kind, name: str, given: Mapping[str, str], there:
 def choose(view: Look) -> Response:
     """Ask which kind of network to create."""
     view.check(Role.CHANGE)
-    return _drawer(view, "kinds", kinds=list(KINDS.values()))
+    return drawer_over(view, "networks", "kinds", kinds=list(KINDS.values()))
 
 
 @router.get("/networks/new/{kind}")
@@ -215,7 +209,7 @@ def edit(view: Look, kind: str, name: str, given: Answers) -> Response:
 def ask_removal(view: Look, kind: str, name: str) -> Response:
     """Show what the removal would mean."""
     there = part_of(view.parts.inventory.declared(), _kind(view, kind), name)
-    return _drawer(view, "form", title=f"{there.name}: remove", at_once=True, first=[], values={})
+    return drawer_over(view, "networks", "form", title=f"{there.name}: remove", at_once=True, first=[], values={})
 
 
 @router.post("/networks/{kind}/{name}/remove")

@@ -1,4 +1,4 @@
-"""Find a VM, a node or a change."""
+"""Find a VM, a node, a page or a change."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from fastapi import APIRouter
 from fastapi.responses import RedirectResponse, Response
 
 from cairn.server.web.entries import under_way
+from cairn.server.web.pages.setup import subjects
 from cairn.server.web.pages.vmlist import known, status
 from cairn.server.web.search import Search, entries
 from cairn.server.web.view import Look
@@ -33,6 +34,7 @@ def search(view: Look, text: str = "") -> Response:
     found = [vm for vm in vms if name and matches(text, vm.name, vm.address)]
     context = {
         "text": text,
+        "subjects": [one for one in subjects(view) if name and matches(text, one.title, one.text)],
         "vms": [(vm, *status(view, vm, busy)) for vm in found[:MOST]],
         "more": len(found) - MOST,
         "others": others[:MOST],
