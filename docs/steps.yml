@@ -47,6 +47,7 @@ module:
   - verb
   - vm_copies
   - vm_copy_choice
+  - vm_identity
   - vm_pair
   - vm_receive
   - vm_send

@@ -105,6 +105,7 @@ action_groups:
     - vm_copy_choice
     - vm_disk
     - vm_export
+    - vm_identity
     - vm_migration
     - vm_pair
     - vm_power

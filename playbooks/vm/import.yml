@@ -130,6 +130,12 @@
       delegate_to: "{{ import_from.host if import_from.kind == 'node' else inventory_hostname }}"
       register: import_checked
 
+    # Otherwise, a repetition would take the disks for those of a removed VM.
+    - name: Give the VM an identity
+      cairn.hci.vm_identity:
+        vms: "{{ cairn_plan.identities | selectattr('name', 'equalto', vm) }}"
+        pool: "{{ cairn_plan.vm_pool }}"
+
     - name: Stop the old machine in its pool
       ansible.builtin.include_tasks: foreign/stop_pool.yml
       when: import_from.kind == 'xcpng'

@@ -67,6 +67,14 @@
       changed_when: false
       when: vmware_share | length > 0 and vmware_shared.readers | length > 1
 
+    # Otherwise, a repetition would take the disks for those of removed VMs.
+    - name: Give the VMs identities
+      cairn.hci.vm_identity:
+        vms: "{{ cairn_plan.identities | selectattr('name', 'in', vmware_shared.shares.values() | flatten | map(attribute='name') | list) }}"
+        pool: "{{ cairn_plan.vm_pool }}"
+      delegate_to: "{{ cairn_plan.speaker }}"
+      run_once: true
+
     - name: Shut the old machines down, and create the disks
       cairn.hci.vsphere_import:
         vsphere: "{{ vmware_login }}"

@@ -8,7 +8,7 @@ DOCUMENTATION:
   positional: stage, node, hostvars
   options:
     _input: {description: The plan., type: dict, required: true}
-    stage: {description: The stage., type: str, choices: [disks, local_disks, cluster, node, remove, local_remove], required: true}
+    stage: {description: The stage., type: str, choices: [disks, local_disks, seeds, cluster, node, remove, local_remove], required: true}
     node: {description: The node that makes the calls., type: str, required: true}
     hostvars: {description: Variables of all hosts., type: dict, required: true}
     timeout: {description: Seconds that Ceph has to answer., type: int, default: 30}

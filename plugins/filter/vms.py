@@ -24,7 +24,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import SEED
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.steps import Steps, without
 
 # The images at the time of a backup: the inventory may have newer ones of the same names, and both can't be right.
-OLD = {"vm_from", "vm_images"}
+OLD = {"vm_from", "vm_images", "vm_reuse_disks"}
 # Two VMs can't share them.
 UNIQUE = ("address", "floating", "gateway", "mac")
 # With the labels, a copy could push the original's partners off their nodes.

@@ -3,26 +3,30 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Removes the backups that `vm_backup_keep` no longer wants.
 
-Each run of restic opens all snapshots of all VMs. So it runs once for each set of rules, not for each VM.
+restic's own rules can only tell VMs apart by their names, or else by tags that older backups lack.
 
 Private to the collection. Programs on the nodes use it without Ansible.
 """
 
 from __future__ import annotations
 
-import json
+from collections.abc import Mapping
 from contextlib import suppress
 from datetime import datetime, timedelta
+from itertools import chain
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup import records
+from ansible_collections.cairn.hci.plugins.module_utils.backup import owners, records
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import (
     HOST,
     INDEX_SECONDS,
+    UNDECLARED,
     Restic,
     to_point,
     to_points,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import HOURLY
+from ansible_collections.cairn.hci.plugins.module_utils.operations import identities
+from ansible_collections.cairn.hci.plugins.module_utils.operations.records import Record
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store, Taken
 
@@ -30,15 +34,17 @@ from ansible_collections.cairn.hci.plugins.module_utils.store.interface import S
 HOURS = 24
 # A requested backup stays this long, and until there are backups of some later days, because a clock may jump.
 REQUESTED_FOR, LATER_DAYS = timedelta(days=14), 3
-CLUSTER_RULES = ("--keep-daily", "30", "--keep-monthly", "12")
+CLUSTER_RULES = {"daily": 30, "monthly": 12}
+# What the times in one period have in common.
+PERIODS = {"hourly": "%F %H", "daily": "%F", "weekly": "%G %V", "monthly": "%Y %m", "yearly": "%Y"}
 
 
-def keep_options(vm: Object) -> list[str]:
-    """Return restic's options. They count backups, not days, so that a wrong clock can't make all of them too old."""
+def rules(vm: Object) -> dict[str, int]:
+    """Return for how many periods of each kind a VM keeps a backup."""
     keep = vm.get("keep") or {}
     if keep and vm["backup"] == HOURLY:
         keep = {"hourly": HOURS} | keep
-    return [word for period, number in keep.items() if number for word in (f"--keep-{period}", str(number))]
+    return {period: number for period, number in keep.items() if number}
 
 
 def protected(points: list[Object], now: datetime) -> list[Object]:
@@ -48,46 +54,47 @@ def protected(points: list[Object], now: datetime) -> list[Object]:
         later = {one["at"][:10] for one in points[position:]} - {points[position]["at"][:10]}
         return now - datetime.fromisoformat(points[position]["at"]) < REQUESTED_FOR or len(later) < LATER_DAYS
 
-    # What restic itself takes for the newest may be from a clock that was ahead.
+    # The one with the latest time may be from a clock that was ahead.
     return [one for position, one in enumerate(points[:-1]) if one["requested"] and recent(position)] + points[-1:]
 
 
-def expired(restic: Restic, tag: str, *options: str) -> list[Object]:
-    """Return the snapshots with a tag that restic would remove by some rules."""
-    # By host alone: another path would be a group of its own, and be kept for ever.
-    words = ("forget", "--dry-run", "--no-lock", "--json", "--tag", tag, "--group-by", "host", "--keep-last", "1")
-    groups = json.loads(restic.run(*words, *options, seconds=INDEX_SECONDS) or "[]") or []
-    return [one for group in groups for one in group["remove"] or []]
+def expired(points: list[Object], keep: Mapping[str, int]) -> list[Object]:
+    """Return the backups that some rules don't keep. As with restic, each keeps the newest of so many periods.
+
+    They count periods with a backup, not days, so that a wrong clock can't make all backups too old. A rule that has
+    periods left keeps the oldest backup, too.
+    """
+    times = sorted(((datetime.fromisoformat(one["at"]), one["id"]) for one in points), reverse=True)
+    kept = {point for _at, point in times[:1]}
+    for rule, count in keep.items():
+        newest: dict[str, str] = {}
+        for at, point in times:
+            newest.setdefault(at.strftime(PERIODS[rule]), point)
+        kept.update([*newest.values(), *(point for _at, point in times[-1:])][: count if count >= 0 else None])
+    return [one for one in points if one["id"] not in kept]
 
 
-def remove(restic: Restic, store: Store, snapshots: list[Object]) -> set[str]:
-    """Remove snapshots, except those of VMs from whose backups disks are being restored. Return their short IDs."""
-    sources = records.restore_sources(store)
-    going = [one for one in snapshots if one["hostname"] not in sources]
-    if going:
-        restic.run("forget", *(one["id"] for one in going), seconds=INDEX_SECONDS)
-    return {one["short_id"] for one in going}
+def surplus(vm: Object, related: list[Object], record: Record, now: datetime) -> list[Object]:
+    """Return the backups of a VM that can go. The rules that an undeclared one once had are unknown, so those stay."""
+    own = [one for one in related if owners.is_certain(one, record) and (one[UNDECLARED] or not vm.get(UNDECLARED))]
+    staying, keep = protected(own, now), rules(vm)
+    return [one for one in expired(own, keep) if one not in staying] if keep else []
 
 
 def expire(restic: Restic, store: Store) -> None:
     """Remove the old backups of all VMs that this cluster has backed up, and those of its configuration."""
     there, known, now = restic.by_name(), records.read_backups(store), records.current_time()
-    by_rules: dict[tuple[str, ...], list[str]] = {}
-    for name, vm in restic.settings.vms.items():
-        if (options := keep_options(vm)) and name in there and len(known.get(name, {}).get("points", [])) > 1:
-            by_rules.setdefault(tuple(options), []).append(name)
-    points = {name: to_points(there[name]) for names in by_rules.values() for name in names}
-    # They would count.
-    remove(restic, store, [one for name in points for one in there[name] if to_point(one) is None])
-    # Those that have come since the list are not judged.
-    free = {one["id"] for own in points.values() for one in own}
-    free -= {one["id"] for own in points.values() for one in protected(own, now)}
-    old = expired(restic, HOST, *CLUSTER_RULES)
-    for rules, names in by_rules.items():
-        hosts = (f"--host={name}" for name in names)
-        old += [one for one in expired(restic, "vm", *rules, *hosts) if one["short_id"] in free]
-    gone = remove(restic, store, old)
-    for name in points.keys() & {one["hostname"] for one in old}:
+    catalogue, vms = owners.Catalogue(there), identities.known(store)
+    wanted = restic.settings.vms
+    names = [name for name in wanted if name in vms and len(known.get(name, {}).get("points", [])) > 1]
+    old = {name: surplus(wanted[name], catalogue.related(name, vms[name]), vms[name], now) for name in names}
+    incomplete = [one for name in names for one in there.get(name, ()) if to_point(one) is None]
+    going = [*expired(to_points(there.get(HOST, ()), HOST), CLUSTER_RULES), *chain(*old.values())]
+    going += [{"id": one["id"], "vm": one["hostname"]} for one in incomplete]
+    sources = records.restore_sources(store)
+    if gone := {one["id"] for one in going if one["vm"] not in sources}:
+        restic.run("forget", *sorted(gone), seconds=INDEX_SECONDS)
+    for name in filter(old.get, names):
         # A backup that holds the lock lists them again when it is next made.
         with suppress(Taken), store.lock(f"backup/{name}"):
             records.drop_points(store, name, gone)

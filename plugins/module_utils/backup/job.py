@@ -18,9 +18,10 @@ from contextlib import AbstractContextManager, ExitStack, suppress
 from datetime import UTC, datetime
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup import manifests
+from ansible_collections.cairn.hci.plugins.module_utils.backup import manifests, owners, undeclared
 from ansible_collections.cairn.hci.plugins.module_utils.backup.guide import restore_text
-from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
+from ansible_collections.cairn.hci.plugins.module_utils.backup.records import ORIGIN
+from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import UNDECLARED, Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.save import Content, Report, store
 from ansible_collections.cairn.hci.plugins.module_utils.backup.served import ServedDisks, is_served, served_disks
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
@@ -28,13 +29,15 @@ from ansible_collections.cairn.hci.plugins.module_utils.formats import versioned
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import hardware_of
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.pull import end_backup
-from ansible_collections.cairn.hci.plugins.module_utils.operations import work
+from ansible_collections.cairn.hci.plugins.module_utils.operations import identities, work
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import TIMER_SECONDS, Busy, claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.operations.records import Record
 from ansible_collections.cairn.hci.plugins.module_utils.pools import chunks
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import BACKUP, BACKUP_NAME
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.passports import Passports
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots, refuse_unfinished
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.still import release_now
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import remove_snapshots, take
@@ -68,11 +71,14 @@ class VmBackup:
         self.finder, self.restic, self.settings, self.report = finder, restic, settings, report
         # The number of the last backup, which is known even if its manifest is unreadable.
         self.number = 0
+        # The VM's record, and what each of its backups says about it.
+        self.record = Record()
+        self.about: Object = {}
 
     def run(self, name: str, *, requested: bool = False, points: list[Object] | None = None) -> list[Object]:
         """Back up a VM, and return its backups. Raise ResourceError if there is no good new one.
 
-        `points` are those that it has, if the caller knows them. Raise Busy if another operation has the VM.
+        `points` are the related ones, if the caller knows them. Raise Busy if another operation has the VM.
         """
         with claim({name: Operation.BACKUP}, by=BY, seconds=TIMER_SECONDS):
             note = work.Note(name, work.Job.BACKUP, work.Hold.NOTHING, subject=datetime.now(UTC).strftime(BACKUP_NAME))
@@ -81,54 +87,76 @@ class VmBackup:
 
     def back_up(self, name: str, snapshot: str, *, requested: bool, points: list[Object] | None) -> list[Object]:
         """Take a snapshot and read it. Only the first keeps migrations and changes away."""
-        points = self.restic.points(name) if points is None else points
-        last = self.last(name, points)
+        self.identify(name, requested=requested)
+        related = owners.Catalogue(self.restic.by_name()).related(name, self.record) if points is None else points
+        last = self.last(name, related)
         with ExitStack() as claimed:
             claimed.enter_context(claim_snapshots(name))
             vm = self.finder.get(name)
             refuse_unfinished(self.finder.storage, vm.images)
             if is_served(self.finder.storage, vm):
-                return [*points, self.back_up_served(vm, last, claimed, requested=requested)]
+                return self.conclude(related, *self.back_up_served(vm, last, claimed))
             self.tidy(name, keep=last["snapshot"] if last else None)
             record = take(self.finder, vm, snapshot, kind=BACKUP, by=BY)
         try:
             parent = parent_of(name, last)
-            manifest = self.examine(vm, record, last, full=parent is None) | {"requested": requested}
+            manifest = self.examine(vm, record, last, full=parent is None)
             point = self.save(vm, manifest, parent)
         except BaseException:
             # No other: if this node stood still, another one has taken over, and reads its own.
             with suppress(Busy), claim_snapshots(name):
                 remove_snapshots(self.finder.storage, name, [snapshot])
             raise
-        self.keep_manifest(manifest, point)
+        points = self.conclude(related, manifest, point)
         # The next backup needs this snapshot, and no other. Without a schedule, it would grow for ever.
         self.tidy(name, keep=snapshot if name in self.settings.scheduled() else None)
-        return [*points, point]
+        return points
 
-    def back_up_served(self, vm: FoundVm, last: Object | None, claimed: ExitStack, *, requested: bool) -> Object:
-        """Read the disks through QEMU, and return the backup. A running VM needs the claim only for the moment."""
+    def identify(self, name: str, *, requested: bool) -> None:
+        """Find out which VM has the name. One that no run has seen since release 2.0 gets its identity now."""
+        store, passports = self.finder.store, Passports(self.finder.storage, self.settings.pool)
+        self.record = identities.of(store, name)
+        if "identity" not in self.record:
+            found = passports.recognise(name, self.finder.get(name).images)
+            self.record = identities.keep(store, {name: found})[name]
+        is_undeclared = bool(self.settings.vms.get(name, {}).get(UNDECLARED))
+        self.about = {**passports.issue(name, self.record), "requested": requested, UNDECLARED: is_undeclared}
+
+    def back_up_served(self, vm: FoundVm, last: Object | None, claimed: ExitStack) -> tuple[Object, Object]:
+        """Read the disks through QEMU; return manifest and backup. A running VM needs the claim only for the moment."""
         disks, parent = served_disks(self.finder, vm, datetime.now(UTC).strftime(BACKUP_NAME)), parent_of(vm.name, last)
         # Those from before a disk was moved.
         self.tidy(vm.name, keep=None)
         with disks.frozen():
             if vm.node is not None:
                 claimed.close()
-            manifest = self.examine(vm, disks.record, last, disks, full=parent is None) | {"requested": requested}
-            point = self.save(vm, manifest, parent, disks)
-        self.keep_manifest(manifest, point)
-        return point
+            manifest = self.examine(vm, disks.record, last, disks, full=parent is None)
+            return manifest, self.save(vm, manifest, parent, disks)
 
-    def keep_manifest(self, manifest: Object, point: Object) -> None:
-        """Keep a copy for the next backup, if there will be one."""
+    def conclude(self, related: list[Object], manifest: Object, point: Object) -> list[Object]:
+        """Keep what the next backup needs, if there will be one, and return the VM's backups."""
         if manifest["vm"] in self.settings.scheduled():
             manifests.write_copy(self.finder.store, manifest, point["id"])
+        if "unsorted" in self.record:
+            # The next backup tries again, and until then, none of them expires.
+            with suppress(ResourceError, ValueError):
+                self.inherit([one for one in related if owners.is_unsorted(one, self.record)], manifest)
+        return [*owners.own(related, self.record), point]
 
-    def last(self, name: str, points: list[Object]) -> Object | None:
-        """Return the manifest of the last of a VM's backups, with its `id`."""
-        self.restic.refuse_foreign(self.finder.storage.connection.cluster_id(), points)
-        if not points:
+    def inherit(self, unsorted: list[Object], manifest: Object) -> None:
+        """Note which backups from before release 2.0 are of the same VM as a new one."""
+        passports = Passports(self.finder.storage, self.settings.pool)
+        origins = [passports.notes(disk["image"], ORIGIN).get(ORIGIN, "") for disk in manifest["disks"]]
+        found = owners.ancestors(unsorted, manifest, origins, self.restic.manifest)
+        self.record = identities.inherit(self.finder.store, manifest["vm"], found)
+
+    def last(self, name: str, related: list[Object]) -> Object | None:
+        """Return the manifest of the last of a VM's backups, with its `id`. Numbers go on from those of a namesake."""
+        self.restic.refuse_foreign(self.finder.storage.connection.cluster_id(), related)
+        self.number = related[-1]["number"] if related else 0
+        if not (points := owners.own(related, self.record)):
             return None
-        self.number, point = points[-1]["number"], points[-1]["id"]
+        point = points[-1]["id"]
         try:
             copy = manifests.read_copy(self.finder.store, name, point)
             return copy or self.restic.manifest(point) | {"id": point}
@@ -164,6 +192,7 @@ class VmBackup:
             disks.append(changes.changed_chunks(disk, record["name"], old.get(disk["folder"]), number))
         return {
             **{key: record[key] for key in ("vm", "at", "clean", "why")},
+            **self.about,
             "snapshot": record["name"],
             "cluster": self.finder.storage.connection.cluster_id(),
             "number": number,
@@ -176,6 +205,7 @@ class VmBackup:
     def save(self, vm: FoundVm, manifest: Object, parent: str | None, served: ServedDisks | None = None) -> Object:
         """Write the backup into the repository, and return it."""
         own = self.settings.vms.get(vm.name, {}).get("inventory", {})
+        own = undeclared.variables(vm.text, manifest["disks"]) if manifest[UNDECLARED] else own
         files = {
             "manifest.json": json.dumps(versioned("backup", manifest)),
             "domain.xml": vm.text,

@@ -17,14 +17,21 @@ import traceback
 from collections.abc import Callable
 from contextlib import suppress
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup import cluster_files, leftovers, records, room, upkeep
+from ansible_collections.cairn.hci.plugins.module_utils.backup import (
+    cluster_files,
+    leftovers,
+    owners,
+    records,
+    room,
+    undeclared,
+    upkeep,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.backup.job import VmBackup
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import (
     FULL,
     LOCKED,
     RepositoryFault,
     Restic,
-    to_points,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import (
     DAILY,
@@ -39,6 +46,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.served import is_
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings, read_settings
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.health.backups import is_damaged
+from ansible_collections.cairn.hci.plugins.module_utils.operations import identities
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -63,8 +71,8 @@ class Night:
 
     def __init__(self, settings: Settings, finder: VmFinder) -> None:
         """Use a connected finder of VMs."""
-        self.settings, self.finder = settings, finder
-        self.restic = Restic(settings)
+        self.settings, self.finder = undeclared.included(settings, finder), finder
+        self.restic = Restic(self.settings)
         self.store = finder.store
         # What this run has tried, or others are working on.
         self.seen: set[str] = set()
@@ -76,11 +84,12 @@ class Night:
         self.ended = False
         # How often it waits for a lock of the repository that is not this cluster's.
         self.patience = 120
-        # The repository's snapshots by name, once they are listed.
-        self.listed: dict[str, list[Object]] | None = None
+        # The repository's backups, once they are listed.
+        self.listed: owners.Catalogue | None = None
 
     def run(self) -> int:
         """Do all that is due. Return 1 if something failed."""
+        owners.follow(self.store)
         self.expect()
         self.make_room()
         failed = 0
@@ -243,11 +252,11 @@ class Night:
         return record
 
     def points(self, name: str, record: Object) -> list[Object]:
-        """Return the backups of a VM. A list opens those of all VMs, so it serves until a record differs from it."""
-        noted = [point["id"] for point in record.get("points", [])]
-        if self.listed is None or [point["id"] for point in to_points(self.listed.get(name, []))] != noted:
-            self.listed = self.restic.by_name()
-        return to_points(self.listed.get(name, []))
+        """Return the related backups. A list opens those of all VMs, so it serves until a record differs from it."""
+        noted, vm = [point["id"] for point in record.get("points", [])], identities.of(self.store, name)
+        if self.listed is None or [one["id"] for one in owners.own(self.listed.related(name, vm), vm)] != noted:
+            self.listed = owners.Catalogue(self.restic.by_name())
+        return self.listed.related(name, vm)
 
     def back_up(self, name: str, record: Object) -> Object:
         """Back up a VM."""
@@ -267,6 +276,7 @@ class Night:
         # From its first backup on, so that a VM that no node can ever test is reported, too.
         first = proof_due(self.settings.vms[name].get("test", ""), records.current_time())
         return {
+            "identity": job.record["identity"],
             "points": records.merge_points(record.get("points", []), points),
             "test_due": first and (record.get("test_due") or first),
         }

@@ -5,6 +5,7 @@
 
 The table `cairn.backups` has a JSON object for each VM:
 
+- `identity`: whose they are; see owners.py
 - `at`: time of the last good backup; `due`: time by which there must be another one
 - `tried`: when the last attempt ended; `problem`: why it failed, or empty; `failures`: how many have failed in a row
 - `points`: the backups, oldest first, each with `id`, `at`, `new` and `size` in bytes
@@ -36,6 +37,8 @@ OBJECT = "cairn.backups"
 WANTED = "cairn.backups.wanted"
 # The images that are being fetched from backups: see the package restore.
 FETCHED = "cairn.restore"
+# A note of a volume: the ID of the backup that it was made from.
+ORIGIN = "cairn.backup"
 CLUSTER, REPOSITORY, NODE = "/cluster", "/repository", "/node/"
 
 
@@ -80,7 +83,7 @@ def being_restored(store: Store) -> set[str]:
 
 
 def restore_sources(store: Store) -> set[str]:
-    """Return the VMs from whose backups disks are still being copied."""
+    """Return the names of the backups from which disks are still being copied."""
     return {json.loads(text).get("vm") for text in store.entries(FETCHED).values()}
 
 

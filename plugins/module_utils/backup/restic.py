@@ -29,6 +29,8 @@ CACHE = "/var/cache/cairn-backup"
 HOST = "cluster"
 # The tag of a backup that somebody has asked for.
 REQUESTED = "requested"
+# That of a backup that was made while the inventory didn't have its VM.
+UNDECLARED = "undeclared"
 KEY, CERTIFICATE, KNOWN_HOSTS = "/etc/cairn/backup.key", "/etc/cairn/backup.pem", "/etc/cairn/backup.known_hosts"
 # Where an NFS repository is mounted, for restic alone: the mount vanishes with it. A server that is gone is an error.
 MOUNTED = "/run/cairn/repository"
@@ -195,9 +197,9 @@ class Restic:
         return str(json.loads(found)["id"])
 
     def points(self, name: str, tag: str = "vm") -> list[Object]:
-        """Return the backups of a VM, oldest first: `id`, `at`, `snapshot`, `number`, `new` and `size` in bytes.
+        """Return the backups with a name, oldest first: `id`, `at`, `snapshot`, `number`, `new` and `size` in bytes.
 
-        `requested`: somebody has asked for it, outside the schedule.
+        `requested`: somebody has asked for it, outside the schedule. They may be of several VMs; see owners.py.
         """
         return to_points(self.snapshots(name, tag), tag)
 
@@ -232,12 +234,13 @@ class Restic:
 
 
 def to_points(snapshots: Iterable[Object], tag: str = "vm") -> list[Object]:
-    """Return the complete backups with a tag among the snapshots of one name, oldest first.
+    """Return the complete backups with a tag among the snapshots of one name, oldest first."""
+    return in_order(point for one in snapshots if tag in one["tags"] and (point := to_point(one)))
 
-    Their numbers give the order. One that was made while a clock was ahead isn't the newest until that date.
-    """
-    found = [point for one in snapshots if tag in one["tags"] and (point := to_point(one))]
-    return sorted(found, key=lambda point: (point["number"], point["at"]))
+
+def in_order(points: Iterable[Object]) -> list[Object]:
+    """Return backups, oldest first. Their numbers count, because a clock may have been ahead."""
+    return sorted(points, key=lambda point: (point["number"], point["at"]))
 
 
 def to_point(snapshot: Object) -> Object | None:
@@ -252,9 +255,12 @@ def to_point(snapshot: Object) -> Object | None:
     return {
         "id": snapshot["short_id"],
         "at": snapshot["time"],
+        "vm": snapshot.get("hostname"),
+        "identity": tags.get("identity"),
         "snapshot": tags.get("snapshot"),
         "cluster": tags.get("cluster"),
         "requested": REQUESTED in (snapshot.get("tags") or []),
+        "undeclared": UNDECLARED in (snapshot.get("tags") or []),
         "number": int(tags.get("number", 0)),
         "new": summary.get("data_added_packed", summary.get("data_added")),
         "size": int(tags["size"]) if "size" in tags else None,

@@ -24,6 +24,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import (
     INDEX_SECONDS,
     KILLED,
     REQUESTED,
+    UNDECLARED,
     Restic,
     explain,
     to_points,
@@ -86,7 +87,8 @@ def store(restic: Restic, content: Content, parent: str | None, report: Report) 
     total = len(files) + sum(run[1] for disk in manifest["disks"] for run in disk["chunks"])
     size = sum(disk["size"] for disk in manifest["disks"])
     tags = ["vm", f"snapshot={manifest['snapshot']}", f"number={manifest['number']}", f"files={total}", f"size={size}"]
-    tags += [f"cluster={manifest['cluster']}", *([REQUESTED] if manifest["requested"] else [])]
+    tags += [f"cluster={manifest['cluster']}", f"identity={manifest['identity']}"]
+    tags += [flag for flag in (REQUESTED, UNDECLARED) if manifest.get(flag)]
     words = ["backup", ".", "--json", "--host", manifest["vm"], *(word for tag in tags for word in ("--tag", tag))]
     words += ["--parent", parent] if parent else ["--force"]
     task: Object = {"disks": manifest["disks"], "snapshot": manifest["snapshot"], "files": files, "restic": words}

@@ -14,7 +14,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.health.codes import prob
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import PROOF
 from ansible_collections.cairn.hci.plugins.module_utils.problem import WARNING, Problem
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.tiny.mark import is_guest
+from ansible_collections.cairn.hci.plugins.module_utils.tiny.mark import GUEST, is_guest
 
 UNDEFINED = "not defined"
 
@@ -44,6 +44,11 @@ def domain_problems(domain: Object) -> Iterator[Problem]:
         yield problem("selftest", text, name)
     elif domain.get("disk_fails"):
         yield problem("paused", f"{name} is paused, because it could not write to its disk.", name)
+
+
+def is_temporary(name: str) -> bool:
+    """Whether a domain is part of the test of a backup, or of the self-test."""
+    return name.startswith(PROOF) or bool(GUEST.fullmatch(name))
 
 
 def stray_problems(vms: Container[str], domains: Mapping[str, list[Object]]) -> Iterator[Problem]:

@@ -30,6 +30,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import (
     put_json,
     record_text,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.operations import identities
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.volume import go_back
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import DEFINITION, ROLLED_BACK
@@ -124,11 +125,12 @@ class Promotion:
         put_json(self.pools[self.pool], NOTES, {}, {self.vm})
 
     def register(self, point: str | None, first: str) -> None:
-        """Register the VM as the other cluster defined it, with its UUID, unless this one knows it."""
+        """Register the VM as the other cluster defined it, with UUID and identity, unless this one knows it."""
         with self.open(first, read_only=True) as image:
-            text = dict(image.metadata_list()).get(f"{DEFINITION}{point}")
-        if text and self.vm not in registry.read(CephStore(self.pools[self.pool]))[0]:
-            registry.write_definitions(CephStore(self.pools[self.pool]), {self.vm: text}, [])
+            notes, store = dict(image.metadata_list()), CephStore(self.pools[self.pool])
+        identities.keep(store, {self.vm: identities.earlier(self.vm, identities.noted(self.vm, notes))})
+        if (text := notes.get(f"{DEFINITION}{point}")) and self.vm not in registry.read(store)[0]:
+            registry.write_definitions(store, {self.vm: text}, [])
 
     def promote(self, image: Any, name: str, *, forced: bool, seconds: float) -> None:
         """Promote a disk. Without force, Ceph refuses while it is not demoted, or still being written to."""

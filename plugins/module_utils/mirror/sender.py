@@ -28,12 +28,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import (
     Held,
     record_text,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.operations import identities
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy, claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, open_image
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.passports import Passports
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import refuse_unfinished
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import remove_snapshots, take, utc_time
 
@@ -72,6 +74,8 @@ class Mirror:
             with claim({vm.name: Operation.EXPORT}, by=BY, seconds=0):
                 self.enable(vm, names, max([disk.term for disk in disks], default=0) or 1)
         self.describe(vm)
+        if "identity" in (record := identities.of(self.finder.store, vm.name)):
+            Passports(self.finder.storage, self.settings["pool"]).write(vm.name, record, vm.images[:1])
         arrived = self.arrived(names)
         newest = newest_common(here)
         if newest is None or (newest == arrived and self.is_due(newest)):

@@ -28,6 +28,13 @@ class Record(TypedDict, total=False):
     # Stays with the VM under any name and in any cluster. Another VM with the same name has another one.
     identity: str
 
+    # What cloud-init knows it by, if that follows from a former name.
+    instance: str
+
+    # Backups from before release 2.0: the IDs of its own, and the name of those about which that is still unknown.
+    inherited: list[str]
+    unsorted: str
+
     # The notes of what has begun on the VM and has not ended; see work.py.
     work: Object
 

@@ -22,7 +22,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.report import (
     is_isolated,
     macs,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.operations import custody
+from ansible_collections.cairn.hci.plugins.module_utils.operations import custody, identities
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Connection, Store
 
 OBJECT = "cairn.vms"
@@ -42,9 +42,11 @@ def interfaces(connection: Connection, pools: set[str]) -> dict[str, Any]:
     isolated, addresses, versions, sizes = [], {}, {}, {}
     connected: dict[str, list[str]] = {}
     relocations: dict[str, Any] = {}
+    identified: list[str] = []
     for pool in pools:
         with connection.store(pool) as store:
             texts = read(store)[0]
+            identified += identities.known(store)
             relocations |= custody.summary(store)
         for name, text in texts.items():
             # The module that manages a VM reports a damaged definition.
@@ -57,6 +59,7 @@ def interfaces(connection: Connection, pools: set[str]) -> dict[str, Any]:
     return {
         "isolated_vms": sorted(isolated),
         "bridge_vms": connected,
+        "vm_identities": sorted(identified),
         "vm_macs": addresses,
         "vm_hardware": versions,
         "vm_sizes": sizes,

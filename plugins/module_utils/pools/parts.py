@@ -9,15 +9,16 @@ Private to the collection.
 from __future__ import annotations
 
 import json
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 
+from ansible_collections.cairn.hci.plugins.module_utils.operations import identities
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ADDRESSES, INSTANCE, path_of
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import VolumeMissing
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored import table
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored.pool import StoredPool
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import secure_boot, seed
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, given
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph, home_pool
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph, home_pool, open_store
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
 
 
@@ -50,7 +51,16 @@ class Seeds(seed.Seeds):
                 digest = entry.notes.get(seed.DIGEST, "")
                 found[path_of(item)] = given(name=item["name"], pool=item["pool"], sha256=digest, addresses=addresses)
         self.hide(found.values())
-        return super().read(wanted) | found
+        found = super().read(wanted) | found
+        self.recall_instances([item for item in wanted or [] if item.get("pool") and item["state"] != "absent"])
+        return found
+
+    def recall_instances(self, items: list[Object]) -> None:
+        """A renamed VM that has come back, such as from a backup, has its instance in its record."""
+        vms = {path_of(item): item["name"].removesuffix(".seed") for item in items}
+        with open_store() if vms else nullcontext() as store:
+            known = identities.known(store, set(vms.values())) if store else {}
+        self.instances |= {path: known[vm]["instance"] for path, vm in vms.items() if "instance" in known.get(vm, {})}
 
     def apply_all(self, work: list[tuple[Object | None, Object, list[Change]]]) -> None:
         """In the store, one after the other: each write would make those of other threads begin again."""

@@ -22,7 +22,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
     explained,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.transfer import LOCAL, discard_copy
-from ansible_collections.cairn.hci.plugins.module_utils.operations import custody, steps
+from ansible_collections.cairn.hci.plugins.module_utils.operations import custody, identities, steps
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import IN, Move, Stage
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
@@ -76,6 +76,7 @@ def install(store: Store, move: Move) -> Move:
                 if (domain := resume(connection, vm)) and domain.state()[0] == binding().VIR_DOMAIN_PAUSED:
                     power = "paused" if domain.state()[1] == binding().VIR_DOMAIN_PAUSED_USER else power
         custody.forget(store, vm)
+        identities.arrive(store, vm, identities.passport(move.details))
         registry.write_definitions(store, {vm: move.details["definition"]}, [])
         task = {"only": {vm: Operation.CHANGE}, "as_of": None, "age": 0, "commit": "", "untouched": False}
         result = steps.perform(task | {"steps": [_from_here(move.details["step"], vm, power)]}, False)

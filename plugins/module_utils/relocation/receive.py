@@ -25,7 +25,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.domain import ca
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import to_dict
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import PLAIN
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.transfer import LOCAL
-from ansible_collections.cairn.hci.plugins.module_utils.operations import custody
+from ansible_collections.cairn.hci.plugins.module_utils.operations import custody, identities
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import IN, OUT, Move, Stage
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
@@ -134,6 +134,7 @@ class Arrival:
         details = {"guest": self.guest, "definition": self.definition, "volumes": list(self.sizes)}
         details |= {"peer": self.ticket.details["certificate"], "certificate": tunnel.certificate()}
         details |= {key: self.place[key] for key in ("address", "step", "declared")}
+        details |= identities.passport(self.ticket.details)
         move = replace(self.ticket, stage=Stage.ARRIVING, target=os.uname().nodename, copy=uuid.uuid4().hex)
         custody.expect(self.store, move := replace(move, details=details))
         for pool in {split(path)[0] for path in self.sizes}:

@@ -23,7 +23,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import 
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.copies import retry_start
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.service import settings_for
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.transfer import LOCAL
-from ansible_collections.cairn.hci.plugins.module_utils.operations import custody
+from ansible_collections.cairn.hci.plugins.module_utils.operations import custody, identities
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import IN, OUT, Move, Stage
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
@@ -34,6 +34,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.relocation import declar
 from ansible_collections.cairn.hci.plugins.module_utils.relocation.sender import Departure, Small
 from ansible_collections.cairn.hci.plugins.module_utils.relocation.ticket import from_ticket, to_ticket
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, tell, warn
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.passports import Passports
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import TIMEOUT_SECONDS, home_pool, options_here
@@ -133,6 +134,7 @@ class Source:
         notes = {key: text for one in self.small(details["guest"]) for key, text in one.notes.items()}
         details["variables"] = declaration.pinned(variables, details, notes.get(ADDRESSES, "{}"))
         details["certificate"] = tunnel.certificate()
+        details |= Passports(self.storage, home_pool()).issue(self.vm, identities.of(self.store, self.vm))
         new = Move(
             self.vm, Stage.OFFERED, self.storage.connection.cluster_id(), 0, os.uname().nodename, details=details
         )

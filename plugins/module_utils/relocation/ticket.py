@@ -17,6 +17,7 @@ import zlib
 from dataclasses import asdict, replace
 
 from ansible_collections.cairn.hci.plugins.module_utils.formats import understood, versioned
+from ansible_collections.cairn.hci.plugins.module_utils.operations import identities
 from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import Move, Stage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
@@ -38,7 +39,8 @@ FOR_TARGET = (Stage.OFFERED, Stage.GIVEN, Stage.KEPT)
 
 def to_ticket(move: Move) -> str:
     """Return the ticket of a record."""
-    shown = replace(move, details={name: move.details[name] for name in DETAILS[move.stage]})
+    passport = identities.passport(move.details) if move.stage == Stage.OFFERED else {}
+    shown = replace(move, details={name: move.details[name] for name in DETAILS[move.stage]} | passport)
     packed = zlib.compress(json.dumps(versioned("relocation", asdict(shown))).encode(), 9)
     return PREFIX + base64.urlsafe_b64encode(packed).decode().rstrip("=")
 

@@ -17,6 +17,7 @@ from datetime import datetime, timedelta
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.records import (
     FETCHED,
+    ORIGIN,
     current_time,
     iso_time,
     write_backup,
@@ -33,8 +34,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.restore.address import (
 )
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store, Taken
 
-# A note of a volume: the ID of the backup that it was made from.
-ORIGIN = "cairn.backup"
 # Seconds to wait for the job that copies, and between two looks at what others are copying.
 PATIENCE, PAUSE = 60, 15
 # The VM boots first: a copy would slow that down, and lose its lock on the disk when the VM starts.
@@ -66,8 +65,8 @@ def fetching(storage: Storage, store: Store) -> dict[str, Object]:
     }
 
 
-def prepare_image(storage: Storage, home: str | None, path: str, record: Object) -> None:
-    """Make an image from a disk of a backup.
+def prepare_image(storage: Storage, home: str | None, path: str, record: Object, notes: Object | None = None) -> None:
+    """Make an image from a disk of a backup, with further `notes`.
 
     `home` is the VMs' pool, whose store has the record; without it, the image is never completed.
     """
@@ -79,7 +78,8 @@ def prepare_image(storage: Storage, home: str | None, path: str, record: Object)
         # First, so that nothing that is prepared is ever forgotten.
         if home:
             write_record(store, path, record)
-        filling.begin(name, source(secret_word(store), record["backup"], record["folder"]), {ORIGIN: record["backup"]})
+        url = source(secret_word(store), record["backup"], record["folder"])
+        filling.begin(name, url, {ORIGIN: record["backup"]} | (notes or {}))
 
 
 def made_from(storage: Storage, path: str) -> str | None:

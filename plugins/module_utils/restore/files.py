@@ -31,7 +31,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.restore.disk_file import
     disk_partitions,
     mounted,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.restore.points import choose
+from ansible_collections.cairn.hci.plugins.module_utils.restore.points import find_here
 from ansible_collections.cairn.hci.plugins.module_utils.restore.repository import Repository, open_disk, read_manifest
 
 # Seconds to copy everything.
@@ -214,7 +214,7 @@ def main(words: list[str]) -> int:
     restic = Restic(read_settings(), reader=True)
     missing = []
     with closing(Repository(restic)) as repository:
-        ident = choose(restic.points(vm), vm, point or None)["id"]
+        ident = find_here(restic, vm, point or None)["id"]
         backup = repository.backup(ident)
         folders = {disk["name"]: disk["folder"] for disk in read_manifest(backup)["disks"]}
         if options.to:

@@ -10,12 +10,20 @@ from __future__ import annotations
 
 import json
 import re
+from contextlib import suppress
 from datetime import UTC, datetime
 
+from ansible_collections.cairn.hci.plugins.module_utils.backup import owners
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import INDEX_SECONDS, Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import read_settings
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
+from ansible_collections.cairn.hci.plugins.module_utils.operations import identities
+from ansible_collections.cairn.hci.plugins.module_utils.operations.records import Record
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store, StoreSilent
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
+
+ID = re.compile(r"[0-9a-f]{8,64}")
 
 
 def choose(points: list[Object], vm: str, wanted: str | None) -> Object:
@@ -27,7 +35,7 @@ def choose(points: list[Object], vm: str, wanted: str | None) -> Object:
         )
     if not wanted:
         return points[-1]
-    if re.fullmatch(r"[0-9a-f]{8,64}", wanted):
+    if ID.fullmatch(wanted):
         found = [point for point in points if point["id"][:8] == wanted[:8]]
     else:
         limit = last_moment(wanted)
@@ -37,6 +45,39 @@ def choose(points: list[Object], vm: str, wanted: str | None) -> Object:
             f"{vm} has no backup {wanted}; the oldest one is {points[0]['id']} of {points[0]['at'][:16]}."
         )
     return found[-1]
+
+
+def find(restic: Restic, store: Store | None, vm: str, wanted: str | None) -> Object:
+    """Return a backup of the VM that has a name now, or had it last. An ID also finds one of an earlier VM."""
+    record = identities.of(store, vm) if store else Record()
+    related = owners.Catalogue(restic.by_name()).related(vm, record)
+    own = related if ID.fullmatch(wanted or "") else owners.own(related, record)
+    if related and not own:
+        raise ResourceError(
+            f"{vm} has no backup yet, only an earlier VM with its name has. To restore one of those, give its ID; see "
+            f"'cairn-backup points {vm}'."
+        )
+    return choose(own, vm, wanted)
+
+
+def find_here(restic: Restic, vm: str, wanted: str | None) -> Object:
+    """The same with this node's store. An ID can do without, if that doesn't answer."""
+    try:
+        with open_store() as store:
+            return find(restic, store, vm, wanted)
+    except StoreSilent:
+        if not ID.fullmatch(wanted or ""):
+            raise
+        return find(restic, None, vm, wanted)
+
+
+def listing(restic: Restic, vm: str) -> list[Object]:
+    """Return the backups of all VMs that have had a name. `own` tells those of the present one, if that is known."""
+    record = Record()
+    with suppress(StoreSilent), open_store() as store:
+        record = identities.of(store, vm) if store else record
+    related = owners.Catalogue(restic.by_name()).related(vm, record)
+    return [one | {"own": bool(owners.own([one], record)) if "identity" in record else None} for one in related]
 
 
 def last_moment(text: str) -> datetime:
@@ -59,10 +100,9 @@ def main(arguments: list[str]) -> int:
     restic = Restic(read_settings(), reader=True)
     if not arguments:
         raise SystemExit("usage: cairn-backup points VM [ID or time, or 'newest']")
-    found = restic.points(arguments[0])
     if len(arguments) > 1:
-        point = choose(found, arguments[0], None if arguments[1] == "newest" else arguments[1])
+        point = find_here(restic, arguments[0], None if arguments[1] == "newest" else arguments[1])
         say(json.dumps(point | {"variables": read_variables(restic, point["id"])}))
     else:
-        say(json.dumps(found, indent=2))
+        say(json.dumps(listing(restic, arguments[0]), indent=2))
     return 0

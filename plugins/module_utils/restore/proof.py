@@ -37,7 +37,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch, ov
 from ansible_collections.cairn.hci.plugins.module_utils.restore.address import CONNECTION, secret_word, source
 from ansible_collections.cairn.hci.plugins.module_utils.restore.copied import ServedDisk
 from ansible_collections.cairn.hci.plugins.module_utils.restore.isolated import isolated_domain, with_key
-from ansible_collections.cairn.hci.plugins.module_utils.restore.points import choose
+from ansible_collections.cairn.hci.plugins.module_utils.restore.points import find
 from ansible_collections.cairn.hci.plugins.module_utils.restore.vms import chunks_of
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder, disk_of
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Taken
@@ -112,7 +112,7 @@ class Proof:
         """Test the newest backup of a VM, and write down the result; return the problem, or nothing."""
         started = records.current_time()
         try:
-            problem = self.boot(name, choose(self.restic.points(name), name, None)["id"])
+            problem = self.boot(name, find(self.restic, self.store, name, None)["id"])
         except (NotNow, RepositoryFault) as error:
             # That says nothing about the backup.
             say(f"{name}: not tested. {error}")

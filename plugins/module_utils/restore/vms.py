@@ -11,18 +11,21 @@ from __future__ import annotations
 from collections.abc import Collection
 from datetime import UTC, datetime
 
+from ansible_collections.cairn.hci.plugins.module_utils.backup import owners
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import read_settings
 from ansible_collections.cairn.hci.plugins.module_utils.command import run
+from ansible_collections.cairn.hci.plugins.module_utils.image.iso import instance_id
 from ansible_collections.cairn.hci.plugins.module_utils.image.qcow2 import Chunks
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import PLAIN
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.guard import refuse_start
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.restored import keep_owner
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.site import SETTINGS
-from ansible_collections.cairn.hci.plugins.module_utils.operations import work
+from ansible_collections.cairn.hci.plugins.module_utils.operations import identities, work
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsChanged
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.operations.records import Record
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import STORED
 from ansible_collections.cairn.hci.plugins.module_utils.pools.creation import creating
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, split
@@ -31,8 +34,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, 
 from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch, replacement
 from ansible_collections.cairn.hci.plugins.module_utils.restore.address import secret_word, source
 from ansible_collections.cairn.hci.plugins.module_utils.restore.copied import copy_disk
-from ansible_collections.cairn.hci.plugins.module_utils.restore.points import choose
+from ansible_collections.cairn.hci.plugins.module_utils.restore.points import find
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.passports import Passports
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rollback import rename_image
 from ansible_collections.cairn.hci.plugins.module_utils.trash.contents import vm_of
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
@@ -97,6 +101,12 @@ def disks_to_make(
     return found[::-1]
 
 
+def returning(manifest: Object, name: str) -> Record:
+    """Return the record of a VM that comes back from a backup, which may be from before it was renamed."""
+    instance = None if manifest["vm"] == name else instance_id(manifest["vm"])
+    return identities.earlier(name, identities.passport({"instance": instance, **manifest}))
+
+
 class RestoredVms(ClaimsChanged, StorageResource):
     """One object per VM. It exists as soon as its first disk does."""
 
@@ -110,6 +120,8 @@ class RestoredVms(ClaimsChanged, StorageResource):
         self.existing: list[str] = []
         self.disks: dict[str, list[Object]] = {}
         self.restored: dict[str, Object] = {}
+        # What the record of each VM becomes, unless it has an identity.
+        self.records: dict[str, Record] = {}
 
     def open(self) -> None:
         """Connect, and read the settings of the backups."""
@@ -156,10 +168,11 @@ class RestoredVms(ClaimsChanged, StorageResource):
         if not hasattr(self, "restic"):
             # In check mode, before the programs for backups are installed.
             return {"name": wanted["name"], "vm": source, "backup": wanted["point"], "over": wanted["over"]}
-        point = choose(self.restic.points(source), source, wanted["point"])
+        point = find(self.restic, self.storage.store(self.home), source, wanted["point"])
         manifest = self.restic.manifest(point["id"])
         disks = disks_to_make(manifest, wanted, self.home, self.existing, self.usual_pool(wanted))
         self.disks[wanted["name"]] = disks
+        self.records[wanted["name"]] = returning(manifest, source) if source == wanted["name"] else identities.new()
         # Before the VM is shut down for it.
         for disk in disks if current is not None else ():
             fetch.check_copied(self.storage, disk["image"])
@@ -168,7 +181,7 @@ class RestoredVms(ClaimsChanged, StorageResource):
             need = sum(disk["bytes"] if self.storage[pool].can.thin else disk["chunks"].size for disk in own)
             self.storage[pool].refuse_overfill(need + self.coming(pool), f"Restoring {wanted['name']}")
         found = {"backup": point["id"], "at": point["at"], "hardware": manifest.get("hardware", PLAIN)}
-        return {"name": wanted["name"], "vm": source, **found, "over": wanted["over"]}
+        return {"name": wanted["name"], "vm": point["vm"], **found, "over": wanted["over"]}
 
     def usual_pool(self, wanted: Object) -> str:
         """Return the pool for a disk that has none. The home has no disks without Ceph; that of another disk serves."""
@@ -199,14 +212,15 @@ class RestoredVms(ClaimsChanged, StorageResource):
         name, store = wanted["name"], self.storage.store(self.home)
         confirm(name)
         kept, old = self.survey(wanted)
+        notes = self.identify(name, over=wanted["over"])
         if not wanted["over"]:
             with creating(self.storage, name, work.Job.RESTORE, self.images(wanted)):
-                self.make_all(wanted, kept)
+                self.make_all(wanted, kept, notes)
         else:
             note = replacement.begin(store, name, self.images(wanted))
             self.set_aside(old)
             try:
-                self.make_all(wanted, kept)
+                self.make_all(wanted, kept, notes)
             except ResourceError:
                 replacement.give_back(self.storage, store, note)
                 raise
@@ -214,24 +228,33 @@ class RestoredVms(ClaimsChanged, StorageResource):
         self.restored[wanted["name"]] = {key: value for key, value in wanted.items() if key != "over"}
         run("systemctl", "start", "--no-block", JOB)
 
-    def make_all(self, wanted: Object, kept: set[str]) -> None:
+    def make_all(self, wanted: Object, kept: set[str], notes: dict[str, str]) -> None:
         """Make the disks that an interrupted restore hasn't made."""
         now = datetime.now(UTC).isoformat(timespec="seconds")
         record = {"vm": wanted["vm"], "backup": wanted["backup"], "at": now}
         for disk in self.disks[wanted["name"]]:
             if disk["image"] not in kept:
-                self.make(wanted["name"], disk, record)
+                self.make(wanted["name"], disk, record, notes)
         keep_owner(self.storage, self.home, wanted["name"], self.images(wanted))
 
-    def make(self, vm: str, disk: Object, record: Object) -> None:
+    def identify(self, vm: str, *, over: bool) -> dict[str, str]:
+        """Give a VM an identity before its first disk, and return the notes for its disks. It keeps one that it has."""
+        store, passports = self.storage.store(self.home), Passports(self.storage, self.home)
+        old = [path for path in self.existing if over and vm_of(split(path)[1]) == vm]
+        found = passports.recognise(vm, old) if old else self.records[vm]
+        record = identities.keep(store, {vm: found})[vm]
+        owners.follow(store)
+        return {identities.NOTE: identities.note(vm, passports.issue(vm, record))}
+
+    def make(self, vm: str, disk: Object, record: Object, notes: dict[str, str]) -> None:
         """Prepare a disk, which takes a second, or copy it if its pool can't do that."""
         pool, name = split(disk["image"])
         if self.storage[pool].can.instant_restore:
             about = {"folder": disk["folder"], "bytes": disk["bytes"], "problem": ""}
-            fetch.prepare_image(self.storage, self.home, disk["image"], record | about)
+            fetch.prepare_image(self.storage, self.home, disk["image"], record | about, notes)
             return
         url = source(secret_word(self.storage.store(self.home)), record["backup"], disk["folder"])
-        copy_disk(self.storage[pool], name, url, disk["chunks"], {fetch.ORIGIN: record["backup"]})
+        copy_disk(self.storage[pool], name, url, disk["chunks"], notes | {fetch.ORIGIN: record["backup"]})
         # That may have taken hours.
         confirm(vm)
 

@@ -168,6 +168,10 @@ class VmFinder:
                 found[name] = vm if vm.node else replace(vm, node=homes.get(name))
         return found
 
+    def names(self) -> set[str]:
+        """Return the names of all VMs, which is much quicker than to find them."""
+        return self._registered().keys() | self._domains(self._homes()[1]).keys()
+
     def _homes(self) -> tuple[dict[str, str | None], set[str]]:
         """Return the node of each VM that Pacemaker manages, and the nodes that are online."""
         try:

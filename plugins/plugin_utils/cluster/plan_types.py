@@ -319,7 +319,14 @@ class VmParts(ProtectedParts):
     vms: dict[str, VmSummary]  # all VMs by name, also absent ones
 
 
-class Plan(StorageParts, VmParts):
+class IdentityParts(TypedDict):
+    """The options of vm_identity."""
+
+    identities: list[Object]  # before the disks are made
+    identities_absent: list[Object]  # after VMs are removed, and before their disks go to the trash
+
+
+class Plan(StorageParts, VmParts, IdentityParts):
     """The variable cairn_plan."""
 
     fsid: str  # the ID of the cluster; with Ceph, it is Ceph's

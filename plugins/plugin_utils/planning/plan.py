@@ -48,7 +48,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.planning.room import Pla
 from ansible_collections.cairn.hci.plugins.plugin_utils.services import plan as services
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage import disks, kinds, settings
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.pools import PoolPlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup, mirror, storage_vms
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup, identity, mirror, storage_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import VmPlan
 
 
@@ -189,4 +189,5 @@ def build(
         "protection": protection.plan(inventory),
         "dns": dns.plan(inventory, nodes),
         **vm_plan.parts(),
+        **identity.parts(inventory, among),
     }

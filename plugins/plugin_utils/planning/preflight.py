@@ -59,7 +59,14 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.services import checks a
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage import growth, kinds, settings
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.osds import plan_osds
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.pairs import Pairs
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup, hardware, mirror, relocation, storage_vms
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm import (
+    backup,
+    hardware,
+    identity,
+    mirror,
+    relocation,
+    storage_vms,
+)
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import known_images, needed_images, wanted_images
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import Holders
@@ -192,6 +199,7 @@ def check(inventory: Inventory, options: Options, problems: Problems, fetch: Fet
     storage_vms.check(inventory, problems, problems.hosts())
     among = vm_options.check(inventory, VmNetworks(inventory), problems, problems.hosts())
     hardware.check(inventory, problems)
+    identity.check(inventory, problems)
     guest_networks.check(inventory, problems)
     services.check(inventory, problems, upgrading=options.upgrading)
     pci.complete_devices(inventory, problems)

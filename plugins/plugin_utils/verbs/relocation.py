@@ -30,7 +30,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import is_har
 # They name nodes or VMs of one cluster.
 BOUND = ("vm_nodes", "vm_prefer", "vm_pair", "vm_start_after")
 # What the guest has no use for any more, or what its definition says better.
-SPENT = ("vm_images", "vm_from", "vm_state", flavours.CHOICE, flavours.ALL)
+SPENT = ("vm_images", "vm_from", "vm_reuse_disks", "vm_state", flavours.CHOICE, flavours.ALL)
 # A ticket only says that there is some: it may have passwords.
 SECRET = "vm_user_data"
 # What the VM must not have, with the remedy.

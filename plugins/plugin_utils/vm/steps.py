@@ -18,12 +18,12 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types impor
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
 # In their order.
-STAGES = ("disks", "local_disks", "cluster", "node", "remove", "local_remove")
-DISKS, LOCAL_DISKS, CLUSTER, NODE, REMOVE, LOCAL_REMOVE = STAGES
+STAGES = ("disks", "local_disks", "seeds", "cluster", "node", "remove", "local_remove")
+DISKS, LOCAL_DISKS, SEEDS, CLUSTER, NODE, REMOVE, LOCAL_REMOVE = STAGES
 # These run on each node, and the others on the speaker. The local ones are for the VMs whose disks a node holds.
 ON_EACH_NODE = (LOCAL_DISKS, NODE, LOCAL_REMOVE)
 # The parts of the plan that list VMs, and those that list their images.
-OF_VMS = ("new_pairs", "restores", "moves", "clones")
+OF_VMS = ("identities", "identities_absent", "new_pairs", "restores", "moves", "clones")
 OF_IMAGES = ("disks", "seeds", "disks_absent", "disks_in_use", "seeds_absent")
 SHARING = ("apart", "together")
 
@@ -42,7 +42,7 @@ class Steps:
 
     def of(self, stage: str, node: str) -> list[Object]:
         """Return the steps of a stage on a node, without those that have no objects."""
-        kinds = (self._disks, self._disks, self._cluster, self._node, self._remove, self._remove)
+        kinds = (self._disks, self._disks, self._seeds, self._cluster, self._node, self._remove, self._remove)
         calls = dict(zip(STAGES, kinds, strict=True))[stage]("" if stage in (DISKS, REMOVE) else node)
         if stage in (DISKS, LOCAL_DISKS) and self.plan["ceph"] is None:
             calls = chain([("node_image", {"images": self._image_files(node, is_speaker=stage == DISKS)})], calls)
@@ -88,12 +88,18 @@ class Steps:
         disks = self._held("disks", holder)
         # In check mode, the speaker has not really imported the base images from which a holder's disks come.
         images = plan["images"] if plan["ceph"] and (not holder or (self.check_mode and disks)) else []
+        yield "vm_identity", {"vms": self._held("identities", holder), "pool": plan["vm_pool"], **login}
         yield "vm_pair", {"pairs": self._held("new_pairs", holder)}
         yield "restored_vm", {"vms": self._held("restores", holder), **login}
         yield "vm_disk", {"vms": self._held("moves", holder), **where, **self._access()}
         yield "vm_clone", {"clones": self._held("clones", holder), **where}
         yield "rbd_image", {"images": [*images, *disks], **login}
-        yield "cloud_init_seed", {"seeds": [] if holder else self.complete(plan["seeds"])}
+        yield "cloud_init_seed", {"seeds": [] if holder else self.complete(self._held("seeds", ""))}
+
+    def _seeds(self, _node: str) -> Iterator[tuple[str, Object]]:
+        """Those of VMs with a holder. Their disks or backups may have told their instances only now."""
+        held = [seed for holder in sorted(set(self.plan["holders"].values())) for seed in self._held("seeds", holder)]
+        yield "cloud_init_seed", {"seeds": self.complete(held)}
 
     def _cluster(self, node: str) -> Iterator[tuple[str, Object]]:
         if (ha := self.plan["ha"]) is not None:
@@ -109,7 +115,9 @@ class Steps:
         # In check mode, removed VMs still run, and rbd_image refuses images that are in use.
         in_use = self.plan["disks_in_use"] if self.check_mode else []
         images = [disk for disk in self._held("disks_absent", holder) if disk not in in_use]
-        yield "rbd_image", {"images": images, **self._login(holder)}
+        login = self._login(holder)
+        yield "vm_identity", {"vms": self._held("identities_absent", holder), "pool": self.plan["vm_pool"], **login}
+        yield "rbd_image", {"images": images, **login}
         yield "cloud_init_seed", {"seeds": [] if holder else self.plan["seeds_absent"]}
 
     def _access(self) -> Object:

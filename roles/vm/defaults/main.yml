@@ -44,6 +44,7 @@ vm_rng: true
 vm_console_log: true
 vm_restart: never
 vm_delete_disks: false
+vm_reuse_disks: false
 vm_shutdown_timeout: 120
 vm_wait: 600
 vm_snapshots: {}

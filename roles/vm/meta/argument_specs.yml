@@ -420,6 +420,12 @@ argument_specs:
         choices: [never, allowed]
         default: never
         description: Whether the VM may be restarted to apply a change that needs it. With V(never), the change takes effect at the next start.
+      vm_reuse_disks:
+        type: bool
+        default: false
+        description:
+          - Whether a VM that doesn't exist may take the disks that have its name, such as those that a removed VM has left. It is then that VM again,
+            and has its backups. Otherwise, such a VM is refused.
       vm_delete_disks:
         type: bool
         default: false

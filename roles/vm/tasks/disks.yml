@@ -38,6 +38,16 @@
   # Without Ceph, this also gives a node the images that it needs.
   when: inventory_hostname in cairn_plan.holders.values() or (cairn_plan.ceph is none and cairn_plan.images | length > 0)
 
+- name: Write the seeds of the VMs with such disks
+  cairn.hci.vm_steps:
+    steps: "{{ cairn_plan | cairn.hci.vm_steps('seeds', cairn_plan.speaker, hostvars, spared=_vm_spared) }}"
+    as_of: "{{ _vm_as_of }}"
+  vars:
+    ansible_pipelining: true
+  delegate_to: "{{ cairn_plan.speaker }}"
+  run_once: true
+  when: cairn_plan.holders | length > 0
+
 # A killed run may have left them behind.
 - name: Remove the copied images
   ansible.builtin.file:

@@ -1,19 +1,19 @@
 ---
-- name: Move the disks of removed VMs to the trash, and remove their seeds
+- name: Free the names of removed VMs, move their disks to the trash, and remove their seeds
   cairn.hci.vm_steps:
     steps: >-
       {{ cairn_plan | cairn.hci.vm_steps('remove', cairn_plan.speaker, hostvars, timeout=_vm_timeout, check_mode=ansible_check_mode, spared=_vm_spared) }}
     as_of: "{{ _vm_as_of }}"
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
-  when: (cairn_plan.disks_absent + cairn_plan.seeds_absent) | length > 0
+  when: cairn_plan.identities_absent | length > 0
 
 - name: Move the disks that only this node reaches to the trash
   cairn.hci.vm_steps:
     steps: >-
       {{ cairn_plan | cairn.hci.vm_steps('local_remove', inventory_hostname, hostvars, timeout=_vm_timeout, check_mode=ansible_check_mode, spared=_vm_spared) }}
     as_of: "{{ _vm_as_of }}"
-  when: cairn_plan.disks_absent | length > 0 and inventory_hostname in cairn_plan.holders.values()
+  when: cairn_plan.identities_absent | length > 0 and inventory_hostname in cairn_plan.holders.values()
 
 - name: Free the names of VMs that have moved to another cluster
   cairn.hci.vm_send:

@@ -21,7 +21,13 @@ class ActionModule(ActionBase):
             vm = task_vars["hostvars"][task_vars["vm"]]
             options = json.loads(json.dumps({key: vm[key] for key in vm if key.startswith("vm_")}))
             disks = [{"name": f"{task_vars['vm']}.disk{n}", "pool": "vms"} for n in range(len(vm["vm_disks"]))]
-            result["cairn_plan"] = {"disks_absent": [], "disks": disks, "vm_pool": "vms", "new_pairs": []}
+            result["cairn_plan"] = {
+                "disks_absent": [],
+                "disks": disks,
+                "vm_pool": "vms",
+                "new_pairs": [],
+                "identities": [],
+            }
         for disk in options.get("disks", []):
             assert not ArgumentSpecValidator(OPTIONS).validate(disk).error_messages
             files = [] if self._task.check_mode or "host" in disk else disk.get("pieces", [disk])

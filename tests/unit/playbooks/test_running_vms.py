@@ -14,12 +14,13 @@ DISKS = [{"name": f"{vm}.disk0", "pool": "vms", "state": "absent"} for vm in ("o
 @pytest.mark.parametrize(("options", "asked"), [(["--check"], DISKS[1:]), ([], DISKS)])
 def test_check_mode_predicts_the_removal_of_disks_in_use(play: Play, options: list[str], asked: list[object]) -> None:
     plan = {"speaker": "a", "disks_absent": DISKS, "disks_in_use": DISKS[:1], "seeds_absent": [], "vms": {}}
+    plan |= {"vm_pool": "vms", "identities_absent": [{"name": "web1", "state": "absent"}]}
     plan |= {"holders": {}, "out_of_reach": [], "ceph": {"exists": True}, "monitors": [{"name": "a"}], "moved_away": []}
     task = {"ansible.builtin.import_role": {"name": "cairn.hci.vm", "tasks_from": "remove"}}
     plays = [{"hosts": "a", "gather_facts": False, "tasks": [task], "vars": {"cairn_plan": plan}}]
     done = play(plays, {"nodes": {"hosts": {"a": None}}}, {}, *options)
     assert done.status == 0, done.text
-    ((step,),) = (call[2]["steps"] for call in done.calls if call[0] == "vm_steps")
+    ((_identities, step),) = (call[2]["steps"] for call in done.calls if call[0] == "vm_steps")
     assert [{key: one[key] for key in DISKS[0]} for one in step["params"]["images"]] == asked
     assert ("vms/on.disk0: goes to the trash" in done.text) == bool(options)
 

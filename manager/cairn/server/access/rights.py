@@ -97,7 +97,8 @@ def _check_tenants_edit(users: Users, user: User, edit: Edit) -> None:
         raise Forbidden(f"There was another {name}, whose disks may still be there. Choose another name.")
     if edit.settings.get("vm_from"):
         check_source(users, user, edit)
-    if foreign := sorted(set(edit.settings) - TENANTS - ({"vm_delete_disks"} if edit.remove else set())):
+    once = {"vm_delete_disks"} if edit.remove else {"vm_reuse_disks"} if edit.new else set()
+    if foreign := sorted(set(edit.settings) - TENANTS - once):
         what = ", ".join(foreign) + (hint(foreign[0], TENANTS, 0.8) or ".")
         raise Forbidden(f"{edit.host}: only users with rights for the whole cluster may set {what}")
 
@@ -114,13 +115,14 @@ def check_source(users: Users, user: User, edit: Edit) -> None:
     vm, point = (found["vm"] or edit.host, found["point"] or "") if found else ("", "")
     if vm not in (user.vms or []):
         raise Missing(f"There is no VM {vm}.")
-    check_point(users, vm, point if found and found["backup"] else "")
+    if found and found["backup"]:
+        check_point(users, user, vm, point)
 
 
-def check_point(users: Users, vm: str, point: str) -> None:
-    """Refuse a backup that is one of another VM."""
-    if point and not users.has_point(vm, point):
-        raise Missing(f"{vm} has no backup {point}.")
+def check_point(users: Users, user: User, vm: str, point: str) -> None:
+    """Refuse a backup that is one of another VM, also of an earlier one with this name. Empty means the newest."""
+    if not users.has_point(vm, point, tenancy_of(user).created(vm)):
+        raise Missing(f"{vm} has no backup {point or 'yet'}.")
 
 
 def check_change(users: Users, user: User, change: Change) -> None:
@@ -158,8 +160,8 @@ def check_run(parts: Manager, user: User, verb: Verb, answers: dict[str, Any]) -
         if verb.whole:
             raise Forbidden("Only users with rights for the whole cluster may do this. You can create a VM instead.")
         points = [answers.get(question.name) for question in verb.questions if question.type == "point"]
-        for vm, point in product(vms, filter(None, points)):
-            check_point(users, vm, point)
+        for vm, point in product(vms, points):
+            check_point(users, user, vm, point or "")
     others = [question for question in verb.questions if question.type not in HARMLESS and not question.own]
     foreign = [each.title for each in others if answers.get(each.name, each.default) != each.default]
     if user.vms is not None and foreign:

@@ -8,6 +8,7 @@ from datetime import UTC, datetime
 from typing import TYPE_CHECKING
 
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.identity import REUSE
 
 from cairn.errors import Conflict, Forbidden, Refused
 from cairn.models import Edit, Problem, User
@@ -57,6 +58,7 @@ class Drafts:
             return self._rename(edits, user, title, base)
         draft = self.inventory.draft(edits, base)
         stored, known = self.stored() or (), [edit.host for edit in draft.edits if edit.host in draft.before.vms]
+        known += [edit.host for edit in draft.edits if edit.new and draft.after.vms.get(edit.host, {}).get(REUSE)]
         back = [image for image in disks.leaving(draft.after, draft.before, known, stored) if image in stored]
         record = self._record(draft, title or _title(draft, back), user)
         record.foretold += disks.reused(back)
@@ -171,12 +173,21 @@ class Drafts:
         empty = [image for image in lost if image not in trash] or (lost if empty_disks else [])
         back = [image for image in lost if image not in empty]
         title = coming_back(_title(draft, [*there, *back])) + (EMPTY if empty else "")
-        new = self._record(draft, title, user, pushed=record.pushed)
+        returning = [vm for vm in dict.fromkeys(map(owner, [*there, *back])) if not disks.images_of(draft.before, vm)]
+        new = self._record(self._reusing(draft, returning, user), title, user, pushed=record.pushed)
         new.reverts, new.empty_disks, new.restores = record.id, empty_disks, back
         new.foretold += [*disks.reused(there), *disks.restored(new.restores), *disks.emptied(empty)]
-        new.problems += self._objections(record, new)
+        new.problems += self._objections(record, new, returning)
         new.strict = bool(new.restores)
         return new
+
+    def _reusing(self, draft: Draft, vms: Sequence[str], user: User) -> Draft:
+        """Return a draft in which VMs ask for their old disks. No run gives them those otherwise."""
+        asking = [Edit(host=vm, settings={REUSE: True}) for vm in vms if not draft.after.vms[vm][REUSE]]
+        if not asking:
+            return draft
+        lines = self.inventory.draft(asking, self.inventory.write(draft, draft.title, user)).files
+        return self.inventory.draft_files(draft.edits, {**draft.files, **lines}, draft.before.commit)
 
     def _edits_back(self, record: Record, user: User) -> Draft:
         before, after, now = map(self.inventory.declared, (record.base, record.commit, None))
@@ -212,13 +223,13 @@ class Drafts:
         there = [image for image in back if owner(image) not in trashed and (stored is None or image in stored)]
         return there, [image for image in back if image not in there]
 
-    def _objections(self, record: Record, new: Record) -> Iterator[Problem]:
-        """Yield why images can't come back from the trash."""
+    def _objections(self, record: Record, new: Record, returning: Sequence[str]) -> Iterator[Problem]:
+        """Yield why images can't come back from the trash, or VMs to their images."""
         vms = list(dict.fromkeys(map(owner, new.restores)))
         if vms and not new.of_vms:
             text = f"The disks of {some(vms)} can't leave the trash together with the rest of this change."
             yield Problem(text=f"{text} Restore them on the page Storage, and push the way back.", about=some(vms))
-        for vm in vms:
+        for vm in dict.fromkeys([*vms, *returning]):
             later = [one for one in self.history.list(vm) if one.merged and one.at > record.at and not one.reverts]
             if any(edit.new or edit.new_name == vm for one in later for edit in one.edits if vm in edit.hosts):
                 text = f"There was another {vm} since, whose disks would be taken for these."

@@ -318,7 +318,7 @@ class Cluster:
         return self._watch.known.images.get(image, (0, None))[0]
 
     def has_remains(self, vm: str) -> bool:
-        """Whether there are disks or backups of a VM with this name, which a new one would get."""
+        """Whether there are disks or backups of a VM with this name, which a new one could ask for."""
         self._complete.wait(PATIENCE)
         if self._watch.known.saved.disks is None:
             raise Unavailable(f"It is not known yet whether an earlier {vm} has left disks; try again in a minute.")

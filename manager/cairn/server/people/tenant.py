@@ -72,6 +72,11 @@ class Tenancy:
                 found.setdefault(edit.host, created[edit.host])
         return found
 
+    def created(self, vm: str) -> datetime | None:
+        """The same, unless it got the name by renaming: then it has brought older backups along."""
+        renamed = {record.at for record in self._records for edit in record.edits if edit.new_name == vm}
+        return None if self.since.get(vm) in renamed else self.since.get(vm)
+
     @cached_property
     def names(self) -> set[str]:
         """The names of everybody's VMs, also of removed ones."""

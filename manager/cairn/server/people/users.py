@@ -207,14 +207,21 @@ class Users:
         return RANK.index(user.role) >= RANK.index(Role(role)) and (user.vms is None or vm in user.vms + user.groups)
 
     def has_remains(self, vm: str) -> bool:
-        """Tell whether there may be disks or backups of a removed VM: the next one with its name gets them."""
+        """Tell whether there may be disks or backups of a removed VM: the next one with its name can ask for them."""
         edits = [edit for change in self._inventory.log(vm) for edit in change.edits if edit.host == vm]
         kept = any(edit.remove and not edit.settings.get("vm_delete_disks") for edit in edits)
         return kept or self._cluster.has_remains(vm)
 
-    def has_point(self, vm: str, point: str) -> bool:
-        """Tell whether a backup is one of this VM. A date is always one of its own."""
-        return bool(DATE.match(point)) or any(point == one.id for one in self._cluster.saved(vm).backups)
+    def has_point(self, vm: str, point: str, created: datetime | None) -> bool:
+        """Tell whether an ID, a date or nothing (the newest) means a backup of this VM.
+
+        `created` is given if the name was somebody else's before. Backups from before release 2.0 don't tell whose
+        they are until the next one is made.
+        """
+        own = [one for one in self._cluster.saved(vm).backups if created is None or one.at >= created]
+        if point and not DATE.match(point):
+            return any(point == one.id for one in own)
+        return created is None or any(not point or one.at.isoformat()[: len(point)] <= point for one in own)
 
     def _check_password(self, name: str, password: str, address: str) -> Person:
         """Return whose password this is. Without a directory, an unknown user gets the same answer as late."""

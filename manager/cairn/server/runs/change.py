@@ -25,11 +25,12 @@ from cairn.server.runs.task import Task, Uncertain, checked
 
 MODULES = (
     *("cloud_init_seed", "domain", "node_image", "node_info", "rbd_image", "rbd_image_info", "rbd_trash"),
-    *("vm", "vm_clone", "vm_disk", "vm_rename", "vm_steps"),
+    *("vm", "vm_clone", "vm_disk", "vm_identity", "vm_rename", "vm_steps"),
 )
 TITLES = {
     steps.DISKS: "Prepare the disks and seeds",
     steps.LOCAL_DISKS: "Prepare the local disks",
+    steps.SEEDS: "Prepare the seeds",
     steps.CLUSTER: "Change the VMs",
     steps.NODE: "Change the VMs of a node",
     steps.REMOVE: "Remove the disks and seeds",

@@ -23,7 +23,7 @@ SELF_CONTAINED = {
     *("vm_memory", "vm_memory_max", "vm_vcpus", "vm_vcpus_max", "vm_flavour", "vm_disks", "vm_cdroms", "vm_cpu_model"),
     *("vm_clock", "vm_console_log", "vm_guest_agent", "vm_hyperv", "vm_rng", "vm_vnc", "vm_watchdog"),
     *("vm_priority", "vm_prefer", "vm_apart", "vm_apart_by", "vm_together", "vm_affinity_strict", "vm_start_after"),
-    *("vm_guest_shutdown", "vm_shutdown_timeout", "vm_restart", "vm_wait", "vm_delete_disks"),
+    *("vm_guest_shutdown", "vm_shutdown_timeout", "vm_restart", "vm_wait", "vm_delete_disks", "vm_reuse_disks"),
     *("vm_user", "vm_ssh_keys", "vm_user_data", "vm_snapshots", "vm_backup", "vm_backup_keep", "vm_backup_test"),
 }
 # With these, a change also establishes the power that the inventory says.

@@ -19,7 +19,7 @@ from cairn.server.web.fields import label
 from cairn.words import Clock, names
 
 # These say where the original's disks came from, and what was done with it. Its address follows from its network.
-OWN = ("ansible_host", "vm_from", *SHARED, "vm_power", "vm_state", "vm_delete_disks")
+OWN = ("ansible_host", "vm_from", *SHARED, "vm_power", "vm_state", "vm_delete_disks", "vm_reuse_disks")
 # Only one VM can have a device of a node.
 DEVICES = re.compile(r"vm_\w*devices")
 # What no two interfaces may have.

@@ -71,6 +71,7 @@ LABELS = {
     "vm_numa_nodes": "NUMA nodes",
     "vm_hugepages": "Huge pages",
     "vm_mirror": "Copied to the second cluster",
+    "vm_reuse_disks": "Gets the disks of a removed VM with its name",
     "vm_delete_disks": "Disks go to the trash when it is removed",
     "discard": "Gives free space back",
     "floating": "Address from outside",

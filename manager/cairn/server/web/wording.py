@@ -86,6 +86,7 @@ HELP = {
     "vm_vnc": "Without one, the VM only has its serial console.",
     "vm_console_log": "Is kept on the node, and shown on the VM's page.",
     "vm_restart": "With never, a change that needs a restart waits for the next start.",
+    "vm_reuse_disks": "With yes, it is that VM again, and has its backups.",
     "vm_delete_disks": "With no, they stay in the pool.",
     "vm_shutdown_timeout": "Then the cluster cuts its power, unless the VM is bound to a node.",
 }

@@ -36,7 +36,7 @@ def test_a_tenant_takes_a_removal_back(site: Site) -> None:
     site.cluster.has_remains = lambda vm: vm == "web1"
     site.post(site.user("office1"), "changes", 403, {"edits": [{"host": "web1", "new": True, "group": "office"}]})
     assert site.apply(tenant, site.post(tenant, f"changes/{removal}/revert", 201)["id"]) == "applied"
-    assert site.inventory.declared().vms["web1"] == before
+    assert site.inventory.declared().vms["web1"] == {**before, "vm_reuse_disks": True}
     assert tenant.get("/api/v1/vms/web1").status_code == 200
 
 

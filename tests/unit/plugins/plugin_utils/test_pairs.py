@@ -150,9 +150,9 @@ def test_the_holder_tells_the_pool_of_a_new_pair_before_it_makes_the_disk(twins:
         return [one["module"] for one in steps.Steps(twins.plan(), 30, False, list).of(steps.LOCAL_DISKS, node)]
 
     web1("vm_pair", ["node3", "node1"])(twins)
-    assert (modules("node3"), modules("node1")) == (["vm_pair", "rbd_image"], [])
+    assert (modules("node3"), modules("node1")) == (["vm_identity", "vm_pair", "rbd_image"], [])
     copies("node3", "node1")(twins)
-    assert modules("node3") == ["rbd_image"]
+    assert modules("node3") == ["vm_identity", "rbd_image"]
 
 
 def test_a_new_disk_waits_for_both_nodes_of_the_pair(twins: World) -> None:

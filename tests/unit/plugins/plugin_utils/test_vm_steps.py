@@ -56,8 +56,8 @@ def test_the_disks_of_a_vm_that_still_runs_are_not_tried_in_check_mode(world):
     world.hosts["web1"] |= {"vm_state": "absent", "vm_delete_disks": True}
     world.facts["node2"]["domains"] = [domain("web1")]
     plan = world.plan()
-    assert list(made(plan, steps.REMOVE)) == ["rbd_image", "cloud_init_seed"]
-    assert list(made(plan, steps.REMOVE, check_mode=True)) == ["cloud_init_seed"]
+    assert list(made(plan, steps.REMOVE)) == ["vm_identity", "rbd_image", "cloud_init_seed"]
+    assert list(made(plan, steps.REMOVE, check_mode=True)) == ["vm_identity", "cloud_init_seed"]
 
 
 def test_a_run_can_leave_vms_out(world):

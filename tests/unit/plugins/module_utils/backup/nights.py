@@ -28,6 +28,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup import (
     save,
     settings,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.operations import identities
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.changes import CephChanges
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
 from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephConnection, CephStore
@@ -129,6 +130,9 @@ class Site:
     def declare(self, **web1: Any) -> None:
         """Write the settings; without any for web1, it is removed."""
         self.configure(vms={"web1": web1} if web1 else {})
+        if not web1:
+            self.found.pop("web1", None)
+            identities.renew(self.store, {"web1": {}})
 
     def configure(self, **changed: Any) -> None:
         self.more |= changed
@@ -150,7 +154,9 @@ class Site:
         if request:
             records.request_backups(self.store, ["web1"])
         vms = {name: FoundVm(name, "<domain/>", (f"vms/{name}.disk0",)) for name in self.settings.vms}
-        finder = finder_of(self.pools, own="node1", get=(vms | self.found).get)
+        vms |= self.found
+        finder = finder_of(self.pools, own="node1", get=vms.get, names=vms.keys)
+        finder.find = lambda names: {name: vms[name] for name in names}
         self.runs.clear()
         return night.Night(settings.read_settings(), finder).run()
 

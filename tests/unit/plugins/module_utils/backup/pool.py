@@ -34,4 +34,4 @@ def finder_of(pools: Any, **more: Any) -> Any:
     """Return a finder of VMs whose cluster has these pools, and the ID `own` unless they have a cluster."""
     pools.cluster = pools.cluster or SimpleNamespace(fsid=lambda: "own")
     storage = pools.storage
-    return SimpleNamespace(storage=storage, store=storage.store("vms"), **more)
+    return SimpleNamespace(storage=storage, store=storage.store("vms"), **{"names": set, **more})

@@ -43,4 +43,4 @@ def test_a_disk_that_is_half_restored_has_no_backup() -> None:
     nothing: Any = None
     restic: Any = SimpleNamespace(refuse_foreign=lambda *_given: None)
     with pytest.raises(ResourceError, match="still being copied"):
-        job.VmBackup(finder, restic, nothing, nothing).run("web1", points=[])
+        job.VmBackup(finder, restic, SimpleNamespace(pool="vms", vms={}), nothing).run("web1", points=[])

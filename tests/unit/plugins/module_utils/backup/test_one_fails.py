@@ -88,9 +88,7 @@ def test_the_hour_that_comes_twice_has_two_snapshots(cluster, monkeypatch, time_
 
 def test_a_test_of_a_backup_that_ends_unexpectedly_is_recorded(monkeypatch):
     written = {}
-    monkeypatch.setattr(
-        proof, "Restic", lambda *_settings, **_reader: SimpleNamespace(points=lambda _name: {}["disks"])
-    )
+    monkeypatch.setattr(proof, "Restic", lambda *_settings, **_reader: SimpleNamespace(by_name=lambda: {}["disks"]))
     monkeypatch.setattr(proof.records, "read_backups", lambda _ioctx: {})
     monkeypatch.setattr(proof.records, "write_backup", lambda _ioctx, name, record: written.update({name: record}))
     tests = proof.Proof(SimpleNamespace(pool="vms", vms={}), finder_of(Pools(vms={})))

@@ -139,7 +139,8 @@ def test_damage_that_1_0_0_has_found_ends_with_the_check_not_with_the_prune(site
 def test_a_backup_waits_as_long_as_another_node_prunes(site: Site, ours: bool, problem: str) -> None:
     refusals = iter(range(500))
 
-    def back_up(*_arguments: Any, **_options: Any) -> list[Any]:
+    def back_up(job: VmBackup, *_arguments: Any, **_options: Any) -> list[Any]:
+        job.identify("web1", requested=True)
         if next(refusals, None) is not None:
             raise restic.RepositoryFault("/srv", restic.LOCKED)
         return []

@@ -30,8 +30,7 @@ def test_all_vms_share_one_list_and_one_removal(site: Site) -> None:
     assert (site.run(1), site.run(2)) == (0, 0)
     runs = Counter(words[0] for words in site.runs if words[0] != "snapshots" or "--tag" in words)
     # Lists: one for the backups, one for the owner of the repository, one for the removal.
-    # forget: it is asked about two sets of rules and the cluster's, and then removes.
-    assert (runs["dump"], runs["snapshots"], runs["forget"]) == (0, 3, 4)
+    assert (runs["dump"], runs["snapshots"], runs["forget"]) == (0, 3, 1)
     assert [site.times(name) for name in keeps] == [["02T22"]] * 3 + [["01T22", "02T22"]]
     assert [len(site.record(name)["points"]) for name in keeps] == [1, 1, 1, 2]
 

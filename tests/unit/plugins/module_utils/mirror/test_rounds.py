@@ -13,8 +13,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror import vm as mirr
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import RECORD, Held
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
+from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephStore
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Taken
 
+from tests.unit.ceph import Ioctx
 from tests.unit.store import Cluster
 
 rbd = pytest.importorskip("rbd")
@@ -60,7 +62,7 @@ def held(*names, site="east", term=1, copy=False, listed=BOTH):
 @pytest.fixture
 def done(monkeypatch):
     """What is done to snapshots and disks."""
-    found = SimpleNamespace(taken=[], removed=[], discarded=[], back=[])
+    found = SimpleNamespace(taken=[], removed=[], discarded=[], back=[], store=CephStore(Ioctx()))
 
     def opened(pools, path, **_options):
         if (name := path.removeprefix("vms/")) not in pools:
@@ -75,6 +77,7 @@ def done(monkeypatch):
     monkeypatch.setattr(sender.Mirror, "push", lambda *_point: None)
     monkeypatch.setattr(sender, "take", lambda _finder, vm, *_name, **_notes: found.taken.append(vm))
     monkeypatch.setattr(sender, "remove_snapshots", lambda *given: found.removed.extend(given[-1]))
+    monkeypatch.setattr(promote, "CephStore", lambda _pool: found.store)
     monkeypatch.setattr(promote, "read_omap", lambda *_object: {})
     monkeypatch.setattr(promote, "put_json", lambda *_change: None)
     monkeypatch.setattr(promote, "go_back", lambda _rbd, _image, name: found.back.append(name))
@@ -86,11 +89,12 @@ def web1(*names, node=None):
     return FoundVm("web1", "", tuple(f"vms/{name}" for name in names), node=node)
 
 
-def send(here, there, now):
+def send(here, there, now, store=None):
     """Send web1, which was off with the disks `here` when the round began."""
     finder = SimpleNamespace(
         storage=SimpleNamespace(ceph=Pools(here)), find=lambda _names: {"web1": now} if now else {}
     )
+    finder.store = store or CephStore(Ioctx())
     return sender.Mirror(finder, SETTINGS, there).send(web1(*here), held(*here, listed=tuple(here)))
 
 

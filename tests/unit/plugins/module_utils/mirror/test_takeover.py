@@ -14,6 +14,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ROLLE
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
 
+from tests.unit.ceph import Ioctx
+
 # Ceph's states of mirror snapshots.
 OWN, OWN_DEMOTED, COPIED, DEMOTED = range(4)
 RBD = SimpleNamespace(
@@ -65,7 +67,7 @@ def _ceph(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def promotion(image: Copy, own: list[Held]) -> promote.Promotion:
     """Return the promotion of east's disks."""
-    return promote.Promotion(type("Pools", (dict,), {"rbd": RBD, "image": image})(vms=None), EAST, own)
+    return promote.Promotion(type("Pools", (dict,), {"rbd": RBD, "image": image})(vms=Ioctx()), EAST, own)
 
 
 @pytest.mark.parametrize(

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import read_side, record_text
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.restored import keep_owner
+from ansible_collections.cairn.hci.plugins.module_utils.operations import identities
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
@@ -58,6 +59,7 @@ class Restore(vms.RestoredVms):
         super().__init__({"conf": "ceph.conf", "client": "client.admin", "timeout": 5})
         self.storage, self.home, self.fault = Storage.over(pools), "vms", None
         self.disks = {"web1": [{"image": f"vms/web1.{disk}", "folder": disk, "bytes": 1} for disk in DISKS]}
+        self.records = {"web1": identities.new()}
         for name, fake in {
             "prepare_image": self.prepare,
             "made_from": lambda _storage, path: pools.there[path.partition("/")[2]],
@@ -69,7 +71,7 @@ class Restore(vms.RestoredVms):
 
     fault: BaseException | None
 
-    def prepare(self, storage: Any, _home: str, path: str, record: dict[str, Any]) -> None:
+    def prepare(self, storage: Any, _home: str, path: str, record: dict[str, Any], _notes: Any) -> None:
         if path == "vms/web1.disk0" and self.fault:
             raise self.fault
         storage.ceph.there[path.partition("/")[2]] = record["backup"]
