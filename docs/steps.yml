@@ -49,6 +49,7 @@ module:
   - vm_copy_choice
   - vm_identity
   - vm_pair
+  - vm_record
   - vm_receive
   - vm_send
   - vm_steps

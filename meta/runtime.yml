@@ -110,6 +110,7 @@ action_groups:
     - vm_pair
     - vm_power
     - vm_receive
+    - vm_record
     - vm_rename
     - vm_send
     - vm_snapshot

@@ -136,6 +136,7 @@
       cairn.hci.site_run:
         inventory: "{{ first_cluster.folder }}/hosts"
         passphrase_file: "{{ first_cluster.passphrase_file }}"
+        new_manager: "{{ restore is defined }}"
 
     # For site.yml, a manager that doesn't answer is only a warning.
     - name: Open the console

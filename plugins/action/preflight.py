@@ -21,6 +21,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.planning import prefligh
 from ansible_collections.cairn.hci.plugins.plugin_utils.read import reader
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables
 from ansible_collections.cairn.hci.plugins.plugin_utils.reports import plan_text
+from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import comma_separated
 
 ANSWER = "_preflight_node"
 
@@ -36,8 +37,8 @@ class ActionModule(ActionBase):
 
     BYPASS_HOST_LOOP = True
     _requires_connection = False
-    _VALID_ARGS = frozenset(("leaving", "moving", "receiving", "others", "facts")) | frozenset(
-        ("installing", "upgrading", "repairing", "restoring", "adopting")
+    _VALID_ARGS = frozenset(("leaving", "moving", "receiving", "others", "facts", "empty_disks")) | frozenset(
+        ("installing", "upgrading", "repairing", "restoring", "adopting", "new_manager")
     )
 
     @preflight.without_collector()
@@ -73,6 +74,9 @@ class ActionModule(ActionBase):
             leaving=frozenset(map(str, args.get("leaving") or [])),
             moving=frozenset(map(str, args.get("moving") or [])),
             receiving=frozenset(map(str, args.get("receiving") or [])),
+            empty_disks=frozenset(comma_separated(args.get("empty_disks"))),
+            unfinished=frozenset(map(str, variables.get("_unfinished_vms") or [])),
+            new_manager=boolean(args.get("new_manager", False)),
             installing=bool(args.get("installing")),
             upgrading=bool(args.get("upgrading")),
             repairing=boolean(args.get("repairing", False)),

@@ -17,12 +17,14 @@ class ActionModule(Dialog):
     """Ansible can't add an inventory to a run that has begun, so this is a run of its own, as people would start it."""
 
     _supports_check_mode = False
-    _VALID_ARGS = frozenset(("inventory", "passphrase_file"))
+    _VALID_ARGS = frozenset(("inventory", "passphrase_file", "new_manager"))
 
     def hold(self, options: Object) -> Object:
         """Raise ResourceError if the run fails."""
         words = ["-i", options["inventory"], f"--vault-password-file={options['passphrase_file']}"]
         # The run installs chrony before the clocks matter.
-        if not play("site", *words, "-e", json.dumps({"preflight_max_clock_skew": CLOCKS})):
+        variables: Object = {"preflight_max_clock_skew": CLOCKS}
+        variables |= {"_preflight_new_manager": True} if options.get("new_manager") else {}
+        if not play("site", *words, "-e", json.dumps(variables)):
             raise ResourceError("The installation has stopped, for the reason above. Fix that, and run this again.")
         return {}

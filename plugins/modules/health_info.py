@@ -110,6 +110,11 @@ certificates:
   returned: with O(cluster)
   type: list
   elements: dict
+volumes:
+  description: The volumes that are C(stored) in Ceph or the store, and those C(needed) by each of Pacemaker's VMs.
+  returned: with O(cluster), if it is tolerant
+  type: dict
+  version_added: 2.0.0
 others:
   description: The VMs that others are working on, or have changed since O(cluster.since).
   returned: with O(cluster), unless it is tolerant

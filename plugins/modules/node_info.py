@@ -164,10 +164,12 @@ node:
       connections. In both cases, C(domains) contains the domains that have files on the node. Those that are connected
       to an isolated network are C(isolated). With C(depends_on_qemu), one can't migrate between Debian 12 and 13.
       C(next_size) has the C(vcpus) and C(memory) with which a running one starts next, unless it is transient.
+      C(volumes) and C(pci_devices) are those with which it starts next.
     - C(cpu_models) contains the CPU models that guests can have, or null if libvirt does not respond.
     - C(osd_error) describes what is wrong with O(osd_devices) or O(osd_db_devices). C(images) is null unless O(images)
       is set. So is C(isolated_vms), the names of Pacemaker's VMs in isolated networks, whether they run or not,
       and C(bridge_vms), their names by bridge, and C(vm_sizes), their C(vcpus) and C(memory),
+      and C(vm_volumes), the volumes that they need, and C(vm_records), the record of each VM,
       and C(vm_relocations), the C(stage) of each VM that moves from or to another cluster,
       and C(vm_macs) and C(vm_hardware), the MAC addresses and the hardware version of each of Pacemaker's VMs, and
       C(image_hardware), the hardware version for which an image was made, if that is noted.
@@ -295,6 +297,8 @@ node:
     vm_macs: null
     vm_hardware: null
     vm_sizes: null
+    vm_volumes: null
+    vm_records: null
     vm_relocations: null
     image_hardware: null
     seed_addresses: null

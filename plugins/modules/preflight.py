@@ -61,6 +61,17 @@ options:
     elements: str
     default: []
     version_added: 1.2.0
+  empty_disks:
+    description: Lost volumes to make anew, such as V(web1.disk1) or V(web1.tpm). One that is not lost is refused.
+    type: list
+    elements: str
+    default: []
+    version_added: 2.0.0
+  new_manager:
+    description: Whether this run replaces a lost manager, so that its disks are made anew if they are lost.
+    type: bool
+    default: false
+    version_added: 2.0.0
   installing:
     description: Whether this run will install the nodes that run from memory. Otherwise, they are refused.
     type: bool

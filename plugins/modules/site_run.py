@@ -30,6 +30,11 @@ options:
     description: The file with the password for Ansible Vault.
     type: path
     required: true
+  new_manager:
+    description: Whether the manager is being restored. If its disk is lost, it then gets a new one.
+    type: bool
+    default: false
+    version_added: 2.0.0
 """
 
 EXAMPLES = r"""

@@ -76,6 +76,7 @@ CODES = {
     # VMs
     "off": Kind(ERROR, "recovery/availability#see-and-change-it", "VmDown"),
     "paused": Kind(ERROR, "setup/storage", "VmDown"),
+    "disk_lost": Kind(ERROR, "recovery/lost-disk", "VmDown"),
     "power": Kind(WARNING, "vms/virtual-machines"),
     "twice": Kind(ERROR, "recovery/availability#see-and-change-it"),
     "misplaced": Kind(WARNING, "vms/placement"),

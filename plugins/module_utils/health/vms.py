@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 
 from ansible_collections.cairn.hci.plugins.module_utils.health.codes import problem
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import PROOF
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, PROOF, split
 from ansible_collections.cairn.hci.plugins.module_utils.problem import WARNING, Problem
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.tiny.mark import GUEST, is_guest
@@ -28,7 +28,31 @@ def vm_problems(vms: Mapping[str, Object], domains: Mapping[str, list[Object]]) 
             if domain["name"] in vms:
                 yield from domain_problems(domain)
     for name, vm in vms.items():
-        yield from (_protected if vm.get("ha") else _bound)(name, vm, powers.get(name, {}), domains)
+        lost = list(lost_problems(name, vm.get("lost", ())))
+        yield from lost or (_protected if vm.get("ha") else _bound)(name, vm, powers.get(name, {}), domains)
+
+
+def stored_names(paths: Iterable[str]) -> set[str]:
+    """The names of the volumes that exist. A disk may be on its way to another pool, or set aside."""
+    return {split(path)[1].removesuffix(HELD) for path in paths}
+
+
+def missing_volumes(needed: Iterable[str], names: Container[str], silent: Container[str]) -> list[str]:
+    """Those of a VM's volumes, such as disk0, that are not among the stored `names`. `silent` pools may have more."""
+    places = (split(path) for path in needed)
+    return [name.rpartition(".")[2] for pool, name in places if pool not in silent and name not in names]
+
+
+def lost_remedy(vm: str, lost: Sequence[str]) -> str:
+    """What to do about the volumes that a VM has lost, such as disk0 and tpm."""
+    images = ",".join(f"{vm}.{name}" for name in lost)
+    return f"restore it from the trash or a backup, or go on without that data: site.yml -e empty_disks={images}"
+
+
+def lost_problems(vm: str, lost: Sequence[str]) -> Iterator[Problem]:
+    """A VM with volumes that no pool has any more."""
+    if lost:
+        yield problem("disk_lost", f"{vm} has lost {', '.join(lost)}; {lost_remedy(vm, lost)}.", vm)
 
 
 def undeclared(name: str) -> Problem:

@@ -22,6 +22,12 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import (
     depends_on_qemu,
     domain_capabilities,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import (
+    hostdev_address,
+    is_disk,
+    source_of,
+    variables_image,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import hardware_of
 from ansible_collections.cairn.hci.plugins.module_utils.node.system import read_text
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import BRIDGE
@@ -88,6 +94,7 @@ def domain(found: Any) -> Object:
     """One domain, with its memory in bytes. While it moves, two nodes have it, and it is paused on one of them."""
     state, maximum, _memory, vcpus, _time = found.info()
     tree = ElementTree.fromstring(found.XMLDesc())
+    stored = next_definition(found)
     paused = state == libvirt_connection.binding().VIR_DOMAIN_PAUSED
     return {
         "name": found.name(),
@@ -103,15 +110,28 @@ def domain(found: Any) -> Object:
         "macs": macs(tree),
         "hardware": hardware_of(tree),
         "depends_on_qemu": depends_on_qemu(tree),
-        "next_size": next_size(found),
+        "next_size": None if stored is None else cpus_and_memory(stored),
+        "volumes": volumes(tree if stored is None else stored),
+        "pci_devices": pci_devices(tree if stored is None else stored),
     }
 
 
-def next_size(found: Any) -> Object | None:
-    """The size with which a running domain starts next, if the node has its definition."""
+def next_definition(found: Any) -> ElementTree.Element | None:
+    """The definition with which a running domain starts next, if the node has it."""
     if not (found.isActive() and found.isPersistent()):
         return None
-    return cpus_and_memory(ElementTree.fromstring(found.XMLDesc(libvirt_connection.binding().VIR_DOMAIN_XML_INACTIVE)))
+    return ElementTree.fromstring(found.XMLDesc(libvirt_connection.binding().VIR_DOMAIN_XML_INACTIVE))
+
+
+def volumes(tree: ElementTree.Element) -> list[str]:
+    """The paths of the volumes that have a domain's disks and UEFI variables."""
+    sources = [*(source_of(disk) for disk in tree.iterfind("devices/disk") if is_disk(disk)), variables_image(tree)]
+    return [f"{one['pool']}/{one['image']}" for one in sources if "image" in one]
+
+
+def pci_devices(tree: ElementTree.Element) -> list[str]:
+    """The addresses of the node's PCI devices that a domain has."""
+    return sorted(filter(None, map(hostdev_address, tree.iterfind("devices/hostdev"))))
 
 
 def cpus_and_memory(tree: ElementTree.Element) -> Object | None:
@@ -173,6 +193,8 @@ def domains_in_files(root: Path = ROOT) -> list[Object]:
                 "isolated": is_isolated(tree),
                 "bridges": bridges(tree),
                 "macs": macs(tree),
+                "volumes": volumes(tree),
+                "pci_devices": pci_devices(tree),
                 "hardware": hardware_of(tree),
                 "depends_on_qemu": depends_on_qemu(tree),
             }

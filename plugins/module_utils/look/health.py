@@ -18,6 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.domain import Do
 from ansible_collections.cairn.hci.plugins.module_utils.look import pools
 from ansible_collections.cairn.hci.plugins.module_utils.look.ceph import can_ask, query_ceph
 from ansible_collections.cairn.hci.plugins.module_utils.look.etcd import query_etcd
+from ansible_collections.cairn.hci.plugins.module_utils.look.node import store_facts
 from ansible_collections.cairn.hci.plugins.module_utils.look.ovn import query_ovn
 from ansible_collections.cairn.hci.plugins.module_utils.look.pacemaker import describe_cluster, is_at_rest
 from ansible_collections.cairn.hci.plugins.module_utils.network import evpn, protection
@@ -41,7 +42,7 @@ def glance() -> Object:
         "libvirt_error": found["libvirt_error"],
         "rules": protection.states(),
         "evpn_down": evpn.sessions_down(),
-        "pools": pools.rooms(),
+        "pools": pools.names(),
         "ha": {"causes": causes.found_here(ROOT)},
     }
 
@@ -67,6 +68,12 @@ def certificates(asked: Object) -> list[Object]:
     """Return when the certificates of the nodes expire."""
     found = listed(TlsCertificate(asked | {"prefix": "cairn/tls"}), asked["certificates"])
     return [{"name": one["name"], "expires": one["expires"]} for one in found]
+
+
+def volumes(_asked: Object) -> Object | None:
+    """Return the volumes that are `stored` in Ceph or the store, and those `needed` by each of Pacemaker's VMs."""
+    found = store_facts(objects=False)
+    return None if found["images"] is None else {"stored": list(found["images"]), "needed": found["vm_volumes"]}
 
 
 def store_query() -> tuple[str, Callable[[Object], Object]]:
@@ -112,6 +119,7 @@ def known(asked: Object) -> Object:
             yield store, ask_store
         if store in found:
             yield "certificates", certificates
+            yield "volumes", volumes
         if asked["ovn"]:
             yield "ovn", lambda _asked: query_ovn({"wait": None, "ignore": []})
 

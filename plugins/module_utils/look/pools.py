@@ -64,6 +64,11 @@ def rooms() -> dict[str, Object]:
     return ask_all(room)
 
 
+def names() -> dict[str, Object]:
+    """Return the same with the names of the `volumes`, which tell what is lost."""
+    return ask_all(lambda pool: room(pool) | {"volumes": list(pool.volumes())}, volumes=None)
+
+
 def report() -> dict[str, Object]:
-    """Return the same with the `volumes`, for the plan."""
+    """Return the same with the sizes of the `volumes`, for the plan."""
     return ask_all(contents, volumes=None)

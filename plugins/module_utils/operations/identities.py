@@ -18,7 +18,7 @@ from collections.abc import Collection, Mapping
 from typing import cast
 
 from ansible_collections.cairn.hci.plugins.module_utils.operations import records
-from ansible_collections.cairn.hci.plugins.module_utils.operations.records import Record
+from ansible_collections.cairn.hci.plugins.module_utils.operations.records import DECLARED, Record
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
 
 # The note of a disk that has the passport of its VM.
@@ -61,7 +61,8 @@ def of(store: Store, name: str) -> Record:
 
 def _replace(there: dict[str, Record], name: str, record: Record) -> None:
     """Replace all that a record says about the identity."""
-    there[name] = cast("Record", {key: value for key, value in there[name].items() if key == "work"}) | record
+    kept = ("work", *(DECLARED if record else ()))
+    there[name] = cast("Record", {key: value for key, value in there[name].items() if key in kept}) | record
 
 
 def renew(store: Store, wanted: Mapping[str, Record]) -> None:

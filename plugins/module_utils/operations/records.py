@@ -20,6 +20,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.store.interface import O
 
 TABLE = "cairn.records"
 FORMAT = "record"
+# The fields that say what the inventory has given a VM.
+DECLARED = ("disks", "detached", "addresses")
 
 
 class Record(TypedDict, total=False):
@@ -37,6 +39,12 @@ class Record(TypedDict, total=False):
 
     # The notes of what has begun on the VM and has not ended; see work.py.
     work: Object
+
+    # The names of its volumes, such as disk0 and nvram, and of those that it has given up; see declared.py.
+    disks: list[str]
+    detached: list[str]
+    # Those that the inventory has given it. They stay taken if it leaves the inventory.
+    addresses: list[str]
 
 
 def read(store: Store, names: Collection[str] | None = None) -> dict[str, Record]:

@@ -21,8 +21,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.report import (
     cpus_and_memory,
     is_isolated,
     macs,
+    volumes,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.operations import custody, identities
+from ansible_collections.cairn.hci.plugins.module_utils.operations import custody, identities, records
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Connection, Store
 
 OBJECT = "cairn.vms"
@@ -37,22 +38,32 @@ def read(store: Store) -> tuple[dict[str, str], dict[str, str]]:
     return texts, cpus
 
 
+def needed_volumes(tree: ElementTree.Element, home: str) -> list[str]:
+    """Return the paths of the volumes without which the cluster can't start a VM."""
+    tpm = [] if tree.find("devices/tpm") is None else [f"{home}/{tree.findtext('name')}.tpm"]
+    return volumes(tree) + tpm
+
+
 def interfaces(connection: Connection, pools: set[str]) -> dict[str, Any]:
-    """Return the networks, MAC addresses, hardware and sizes of all VMs. While they are off, no node knows."""
+    """Return the networks, MAC addresses, hardware, sizes and volumes of all VMs. While they are off, no node knows."""
     isolated, addresses, versions, sizes = [], {}, {}, {}
     connected: dict[str, list[str]] = {}
     relocations: dict[str, Any] = {}
     identified: list[str] = []
+    paths: dict[str, list[str]] = {}
+    noted: dict[str, records.Record] = {}
     for pool in pools:
         with connection.store(pool) as store:
             texts = read(store)[0]
             identified += identities.known(store)
             relocations |= custody.summary(store)
+            noted |= records.read(store)
         for name, text in texts.items():
             # The module that manages a VM reports a damaged definition.
             with suppress(ElementTree.ParseError):
                 tree = ElementTree.fromstring(text)
                 addresses[name], versions[name], sizes[name] = macs(tree), hardware_of(tree), cpus_and_memory(tree)
+                paths[name] = needed_volumes(tree, pool)
                 isolated += [name] if is_isolated(tree) else []
                 for bridge in bridges(tree):
                     connected.setdefault(bridge, []).append(name)
@@ -64,6 +75,8 @@ def interfaces(connection: Connection, pools: set[str]) -> dict[str, Any]:
         "vm_hardware": versions,
         "vm_sizes": sizes,
         "vm_relocations": relocations,
+        "vm_volumes": paths,
+        "vm_records": noted,
     }
 
 

@@ -203,6 +203,13 @@ class Inventory:
     leases: LeasePlan | None = None
     others: dict[str, Machine] = field(default_factory=dict)
     quota_vms: dict[str, Collection[str]] = field(default_factory=dict)
+    # The lost volumes that this run was asked to make anew, such as web1.disk1; with `new_manager`, the manager's.
+    empty_disks: frozenset[str] = frozenset()
+    new_manager: bool = False
+    # This run makes a VM from a backup.
+    restoring: bool = False
+    # The VMs that the manager has begun to rename.
+    unfinished: frozenset[str] = frozenset()
     _results: dict[tuple[Hashable, ...], Any] = field(default_factory=dict, init=False, compare=False)
 
     def once(self, find: Callable[..., T], *arguments: Hashable) -> T:
@@ -386,6 +393,11 @@ def answers(inventory: Inventory) -> list[Object]:
 def cluster_exists(inventory: Inventory) -> bool:
     """Whether there is a cluster. Nodes that were only prepared for one can still change."""
     return any(holds_cluster(node.facts) for node in inventory.nodes.values() if node.facts)
+
+
+def is_blind(inventory: Inventory) -> bool:
+    """Whether Ceph may have records, but doesn't answer."""
+    return cluster_exists(inventory) and all(facts.get("images") is None for facts in answers(inventory))
 
 
 def holds_cluster(facts: Object) -> bool:

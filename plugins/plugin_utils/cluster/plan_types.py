@@ -284,6 +284,7 @@ class VmSummary(TypedDict):
     runs: bool  # it runs or is paused now
     away: str | None  # the second cluster, if the VM belongs to that now
     changes: list[str]  # memory and vcpus, if they differ from its domain's
+    lost: list[str]  # the volumes that it has had, and that no pool has any more
 
 
 class ProtectedParts(TypedDict):
@@ -313,6 +314,7 @@ class VmParts(ProtectedParts):
     holders: dict[str, str]  # the node that works on the disks of a VM, if only one can reach them
     pairs: dict[str, list[str]]  # the two nodes of each VM with disks in a mirrored pool, its holder first
     new_pairs: list[Object]  # options of vm_pair for those that have no volumes in such a pool yet
+    records: list[Object]  # options of vm_record
     out_of_reach: list[str]  # VMs that are left alone, such as those whose disks may be in a silent pool
     moved_away: list[str]  # VMs that have moved to another cluster, and have left the inventory since
     storage_vms: dict[str, StorageVmPlan]  # by name

@@ -20,9 +20,9 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
     Inventory,
     Machine,
     answers,
-    cluster_exists,
     first_pool,
     homes,
+    is_blind,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import LeasePlan
@@ -30,7 +30,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.notations import mac_address
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.pools import read_pools
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import macs
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm import macs, past
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import known_images
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import nic_names
 
@@ -39,11 +39,6 @@ Records: TypeAlias = dict[str, dict[str, str]]
 POOL = "pool"
 # In a seed's record, this and an address stand in place of an interface that has given the address up.
 FORMER = "former "
-
-
-def is_blind(inventory: Inventory) -> bool:
-    """Whether Ceph may have records, but doesn't answer."""
-    return cluster_exists(inventory) and all(facts.get("images") is None for facts in answers(inventory))
 
 
 def copied(inventory: Inventory) -> Records:
@@ -62,6 +57,15 @@ def recorded(inventory: Inventory) -> Records:
         # A seed stays behind when another pool of Ceph becomes the first one.
         if pool == home or f"{home}/{image}" not in images:
             found[image.removesuffix(".seed")] = record
+    return found
+
+
+def strangers(inventory: Inventory, leased: Records) -> dict[str, list[str]]:
+    """The addresses of the VMs outside the inventory: those that are `leased` from pools, and those that it gave."""
+    found = {vm: list(record.values()) for vm, record in leased.items() if vm not in inventory.vms}
+    for vm, record in inventory.once(past.records).items():
+        if vm not in inventory.vms and vm in inventory.once(past.defined):
+            found[vm] = list(dict.fromkeys([*found.get(vm, ()), *record.get("addresses", ())]))
     return found
 
 
@@ -99,6 +103,8 @@ class Leases:
         self.copy = copied(inventory)
         # What a VM gives up is free from the next run on, when the VM is gone.
         self.taken = {ip.address(one) for record in self.before.values() for one in record.values()}
+        self.strangers = strangers(inventory, self.before)
+        self.taken |= {ip.address(one) for own in self.strangers.values() for one in own}
         self.after = {vm: record for vm, record in self.before.items() if vm not in inventory.vms}
         self.holders = macs.holders(inventory)
         self.defined: set[str] = set().union(*self.holders.values())
@@ -224,9 +230,9 @@ class Leases:
         """Refuse a declared address that a VM outside the inventory has."""
         # In check mode, a rename looks like that. Without Ceph, the records may be old, and this run may repair it.
         report = self.problems.warn if self.check_mode or self.blind else self.problems.add
-        for owner in sorted(self.before.keys() - self.inventory.vms.keys()):
-            for address in self.before[owner].values():
-                if vm := declared.get(ip.address(address)):
+        for owner, addresses in sorted(self.strangers.items()):
+            for address in addresses:
+                if (vm := declared.get(ip.address(address))) and vm not in self.inventory.unfinished:
                     report(
                         vm,
                         f"{address} also belongs to {owner}, which is not in the inventory; choose another, add "

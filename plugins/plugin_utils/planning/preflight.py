@@ -93,6 +93,9 @@ class Options:
     leaving: frozenset[str] = frozenset()
     moving: frozenset[str] = frozenset()
     receiving: frozenset[str] = frozenset()
+    empty_disks: frozenset[str] = frozenset()
+    unfinished: frozenset[str] = frozenset()
+    new_manager: bool = False
     installing: bool = False
     upgrading: bool = False
     repairing: bool = False
@@ -139,6 +142,10 @@ def declared(
         twice=duplicates.check(reader.inventory_files(hostvars), problems),
         limited=options.limited,
         moving=options.moving,
+        empty_disks=options.empty_disks,
+        new_manager=options.new_manager,
+        restoring=options.restoring,
+        unfinished=options.unfinished,
     )
     hosts.check_places(groups)
     inventory.quota_vms = quotas.read(inventory, groups, problems)

@@ -25,7 +25,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning.footprint import QUOTAS
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import is_copied, out_of_reach, vm_disks
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import is_copied, vm_disks, why_left_alone
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import origin
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import SEED
 
@@ -96,7 +96,7 @@ def _wanted(vm: Machine, inventory: Inventory) -> Use:
 
 def _existing(vm: Machine, wanted: Use, inventory: Inventory) -> Use:
     """What a VM takes now. Where the nodes can't tell, that is what it should take."""
-    if vm.name in inventory.away or vm.name in inventory.once(out_of_reach):
+    if vm.name in inventory.away or why_left_alone(vm.name, inventory):
         return wanted
     defined, disks = inventory.once(_defined), Use()
     for disk in vm_disks(vm, inventory):

@@ -17,6 +17,7 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.health.codes import problem
 from ansible_collections.cairn.hci.plugins.module_utils.health.nodes import NOTICE_DAYS, certificate_problems, silent
 from ansible_collections.cairn.hci.plugins.module_utils.health.pacemaker import SILENT
+from ansible_collections.cairn.hci.plugins.module_utils.health.vms import lost_problems, missing_volumes, stored_names
 from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
@@ -56,6 +57,22 @@ def logins(name: str, node: Object, vms: Hosts) -> dict[str, str]:
     return {vm: login(own, vm, way if is_hidden(own, isolated) else "") for vm, own in vms.items()}
 
 
+def lost_lines(nodes: Mapping[str, Object | None], volumes: Object | None, vms: Hosts) -> list[str]:
+    """Name the VMs that need a volume which no pool has. Outside Ceph, a node that is silent may have it."""
+    if volumes is None:
+        return []
+    reports = [one for facts in nodes.values() for one in ((facts or {}).get("pools") or {}).items()]
+    silent = {pool for pool, one in reports if one.get("volumes") is None or not all(nodes.values())}
+    paths = (f"{pool}/{name}" for pool, one in reports for name in one.get("volumes") or ())
+    names = stored_names([*volumes["stored"], *paths])
+    domains = (domain for facts in nodes.values() for domain in (facts or {}).get("domains", ()))
+    needed = {domain["name"]: domain["volumes"] for domain in domains} | volumes["needed"]
+    missing = {vm: lost for vm, own in sorted(needed.items()) if (lost := missing_volumes(own, names, silent))}
+    # The disks of a mirrored VM may still be on their way from the second cluster.
+    ours = (vm for vm in missing if not vms.get(vm, {}).get("vm_mirror"))
+    return [one.text for vm in ours for one in lost_problems(vm, missing[vm])]
+
+
 def overview(
     hostvars: Hosts, groups: Groups, nodes: Mapping[str, Object | None], answers: Sequence[Object], asked: Hosts
 ) -> list[str]:
@@ -84,6 +101,7 @@ def overview(
         *failure_lines(answers),
         *certificate_lines(first("certificates"), (one.get("certificates") for one in errors)),
         *([SILENT.text] if ha is None and any("ha" in one for one in errors) else []),
+        *lost_lines(nodes, first("volumes"), vms),
         *status(nodes, first("ceph"), logins(name, hostvars[name], vms), ha, etcd),
         *network_tables(hostvars[name], vms, first("ovn")),
     ]

@@ -34,7 +34,12 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.ha.checks import affinit
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import STORAGE, levels, protected
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.growth import growth
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import disk_pools, out_of_reach, vm_disks
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import (
+    disk_pools,
+    out_of_reach,
+    vm_disks,
+    why_left_alone,
+)
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import local_pools, paired_pools
 
 # The options that each kind needs, and those that it may have.
@@ -367,9 +372,8 @@ def check_vms(inventory: Inventory, problems: Problems) -> None:
                 vm.name, mistake("vm_together", f"{text} migrates alone; remove vm_affinity_strict, or the label.")
             )
         now = {pool for disk in vm_disks(vm, inventory) for pool in disk_pools(vm, disk, inventory)}
-        if reason := inventory.once(out_of_reach).get(vm.name):
-            problems.warn(vm.name, f"left alone, because {reason}.")
-        elif tying and not tying & now and protected(vm, inventory) and inventory.answered():
+        is_new = tying and not tying & now and not why_left_alone(vm.name, inventory)
+        if is_new and protected(vm, inventory) and inventory.answered():
             problems.warn(
                 vm.name, f"with a disk in the local pool {min(tying)}, it goes down with its node, without failover."
             )
@@ -379,14 +383,14 @@ def check_room(
     inventory: Inventory, holders: dict[str, str], pairs: dict[str, list[str]], report: Callable[[str, str], None]
 ) -> None:
     """Report new and larger disks that a pool can't take. The others have the nodes with the disks of each VM."""
-    waiting = inventory.once(out_of_reach)
+    waiting = set(out_of_reach(inventory))
     # The disks of VMs outside an excerpt may not have been made yet, either.
     for pool, added in growth(inventory.with_others()).items() if inventory.storage_pools else ():
         can = inventory.can(pool)
         rooms = {name: node.pool_reports.get(pool) or {} for name, node in inventory.nodes.items()}
         rooms = {name: room for name, room in rooms.items() if room.get("size")}
         by_node: dict[str | None, Counter[str]] = {}
-        for vm in added.keys() - waiting.keys():
+        for vm in added.keys() - waiting:
             one = next(iter(rooms), None) if can.shared else holders.get(vm)
             for node in pairs.get(vm, ()) if can.paired else [one]:
                 by_node.setdefault(node, Counter())[vm] = added[vm]

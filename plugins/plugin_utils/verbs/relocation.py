@@ -227,7 +227,7 @@ def receive_plan(run: Run) -> Object:
     own = steps.Steps(steps.narrowed(plan, [vm], [vm]), 0, False, list)
     has_groups = any(nic.get("groups") for nic in run.of(vm, "vm_nics") or ())
     ruled = has_groups or any(nic.get("port") for nic in spec["nics"])
-    step: Any = own.of(steps.CLUSTER, nodes[0] if nodes else plan["speaker"])[0]
+    step: Any = own.of(steps.CLUSTER, nodes[0] if nodes else plan["speaker"])[-1]
     return {"nodes": nodes, "step": step, "ruled": ruled, "needs_role": ruled or any(spec["cdroms"])}
 
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from ansible_collections.cairn.hci.plugins.module_utils.health.vms import lost_remedy
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Copies
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
@@ -19,11 +20,14 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
     Machine,
     default_pool,
     homes,
+    is_blind,
     or_none,
     pools,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest, some
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm import guest, past
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import BACKUP, origin
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.positions import disk_names
 
 
 def written_disks(vm: Machine) -> list[Object]:
@@ -35,14 +39,15 @@ def written_disks(vm: Machine) -> list[Object]:
 def vm_disks(vm: Machine, inventory: Inventory) -> list[Object]:
     """The disks of a VM with their names, images and pools; other options are passed on unchanged."""
     if vm.disks is None:
+        written = written_disks(vm)
         vm.disks = [
             disk
             | {
-                "name": disk.get("name") or f"disk{number}",
+                "name": name,
                 "image": disk.get("image") or (vm.get("vm_image") if number == 0 else None),
                 "pool": disk.get("pool") or default_pool(inventory),
             }
-            for number, disk in enumerate(written_disks(vm))
+            for number, (disk, name) in enumerate(zip(written, disk_names(written), strict=True))
         ]
     return vm.disks
 
@@ -55,9 +60,9 @@ def known_images(inventory: Inventory) -> dict[str, int]:
 def disk_exists(vm: Machine, disk: Object, inventory: Inventory) -> bool:
     """Whether a disk is known to exist, in its pool or in another one, from which it will be moved.
 
-    If that can't be known, nothing may be made in its place.
+    If that can't be known, or a disk of its VM is lost, nothing may be made in its place.
     """
-    return bool(disk_pools(vm, disk, inventory)) or vm.name in inventory.once(out_of_reach)
+    return bool(disk_pools(vm, disk, inventory)) or bool(why_left_alone(vm.name, inventory))
 
 
 def silent_pools(inventory: Inventory) -> dict[str, list[str]]:
@@ -111,13 +116,91 @@ def _unheard_pair(inventory: Inventory, vm: str) -> str:
     return f"the pool {pool} doesn't answer on {some(away)}, where it has a copy" if away else ""
 
 
-def out_of_reach(inventory: Inventory) -> dict[str, str]:
-    """The VMs that a run must leave alone, each with the reason."""
-    return _with_unseen_disks(inventory) | inventory.arriving
+def why_left_alone(vm: str, inventory: Inventory) -> str:
+    """Why a run must leave a VM alone; empty if it need not."""
+    if reason := inventory.arriving.get(vm) or inventory.once(_with_unseen_disks).get(vm):
+        return reason
+    lost = lost_volumes(vm, inventory)
+    return f"it has lost {', '.join(lost)}; {lost_remedy(vm, lost)}" if lost else ""
+
+
+def out_of_reach(inventory: Inventory) -> list[str]:
+    """The VMs that a run must leave alone."""
+    return sorted({*inventory.arriving, *(vm for vm in inventory.vms if why_left_alone(vm, inventory))})
+
+
+def _missing(inventory: Inventory) -> dict[str, list[str]]:
+    """The disks, UEFI variables and TPMs that VMs have had and still need, and that no pool lists."""
+    found = {}
+    for vm in inventory.ordinary_vms() if inventory.answered() and not is_blind(inventory) else ():
+        disks = disk_names(written_disks(vm))
+        there = inventory.once(past.stored).get(vm.name, ())
+        gone = {name for name in past.had(vm.name, disks, inventory) if name not in there}
+        # The name of an old disk may have a dot.
+        gone = {name for name in gone if not disk_pools(vm, {"name": name}, inventory)}
+        if missing := [name for name in (*disks, *guest.state_names(vm)) if name in gone]:
+            found[vm.name] = missing
+    return found
+
+
+def lost_volumes(vm: str, inventory: Inventory) -> list[str]:
+    """The volumes that a VM has lost, and that this run neither restores nor was asked to make anew."""
+    missing = inventory.once(_missing).get(vm)
+    # The disks of a VM that belongs to the second cluster may not have arrived yet.
+    if not missing or vm in inventory.away or vm in inventory.once(_with_unseen_disks):
+        return []
+    machine = inventory.vms[vm]
+    if _is_restored(machine, inventory) and vm_disks(machine, inventory)[0]["name"] in missing:
+        return []
+    return [name for name in missing if not _is_given_up(vm, name, inventory)]
+
+
+def _is_restored(vm: Machine, inventory: Inventory) -> bool:
+    """Whether a VM without disks is to come from a backup. Another VM's only says how it once began."""
+    source = or_none(origin, vm) if vm_disks(vm, inventory) else None
+    if source is None or source.kind != BACKUP:
+        return False
+    return source.vm == vm.name or (inventory.restoring and source.point is not None)
+
+
+def _is_given_up(vm: str, name: str, inventory: Inventory) -> bool:
+    """Whether somebody has asked for an empty volume in the place of a lost one."""
+    return f"{vm}.{name}" in inventory.empty_disks or (inventory.new_manager and vm in inventory.managers)
+
+
+def given_up(vm: str, inventory: Inventory) -> list[str]:
+    """The lost volumes of a VM that this run makes anew."""
+    return [name for name in inventory.once(_missing).get(vm, ()) if _is_given_up(vm, name, inventory)]
+
+
+def check_missing(inventory: Inventory, problems: Problems) -> None:
+    """Name the VMs that are left alone. Refuse consent for anything but what is lost now, so that none is kept."""
+    for vm in inventory.ordinary_vms():
+        if reason := why_left_alone(vm.name, inventory):
+            problems.warn(vm.name, f"left alone, because {reason}.")
+    unseen = inventory.once(_with_unseen_disks)
+    lost = {f"{vm}.{name}" for vm, own in inventory.once(_missing).items() if vm not in unseen for name in own}
+    for image in sorted(inventory.empty_disks - lost) if inventory.answered() else ():
+        now = f"Lost now: {some(sorted(lost))}" if lost else "No disk is known to be lost now"
+        problems.add("", mistake("empty_disks", f"empty_disks: {image} is not a lost disk; leave it out. {now}."))
 
 
 def _with_unseen_disks(inventory: Inventory) -> dict[str, str]:
     """The VMs with a disk that looks new, but may be in a silent pool or on another node, each with that reason."""
+    if inventory.answered() and is_blind(inventory) and _has_vms(inventory):
+        reason = f"{'Ceph' if inventory.has_ceph else 'etcd'} did not tell which disks exist; run this again"
+        return dict.fromkeys((vm.name for vm in inventory.ordinary_vms()), reason)
+    return _in_silent_places(inventory)
+
+
+def _has_vms(inventory: Inventory) -> bool:
+    """Whether the nodes know of any VM with disks in a pool. If not, the cluster is still being built."""
+    counted = any(node.ha.get("vm_count") for node in inventory.nodes.values())
+    return counted or any(inventory.once(past.attached).values())
+
+
+def _in_silent_places(inventory: Inventory) -> dict[str, str]:
+    """Those of these VMs for which a pool outside Ceph is the reason."""
     silent = {
         pool: f"the pool {pool} doesn't answer on {some(nodes)}" for pool, nodes in silent_pools(inventory).items()
     }
@@ -127,15 +210,14 @@ def _with_unseen_disks(inventory: Inventory) -> dict[str, str]:
         return {}
     missing = sorted({*inventory.absent, *inventory.leaving})
     doubts = dict.fromkeys(sorted(local) if missing else (), f"its disks may be on {some(missing)}") | silent
-    domains = homes(inventory)
-    defined = {name for node in inventory.nodes.values() for name in (node.facts or {}).get("vm_macs") or ()}
+    defined = inventory.once(past.defined) | inventory.once(past.attached).keys()
     unready, found = {pool: nodes for pool in local if (nodes := _unready(inventory, pool))}, {}
     for vm in inventory.ordinary_vms():
         disks = vm_disks(vm, inventory)
         lacking = [disk["pool"] for disk in disks if not disk_pools(vm, disk, inventory)]
         # A new VM can name its node. The disk of an existing one may be on its way from any pool.
         named = [pool for pool in lacking if pool in (silent if vm.get("vm_node") else doubts)]
-        if named or (doubts and lacking and (vm.name in defined or domains[vm.name])):
+        if named or (doubts and lacking and vm.name in defined):
             found[vm.name] = doubts[named[0] if named else min(doubts)]
         elif lacking and (reason := _unheard_pair(inventory, vm.name)):
             found[vm.name] = reason
@@ -143,15 +225,7 @@ def _with_unseen_disks(inventory: Inventory) -> dict[str, str]:
             found[vm.name] = (
                 f"its disks may be on {some(unready[pool])}, where {pool} is not set up yet; run this again"
             )
-        elif vm.name in defined and len(lacking) == len(disks) and own.intersection(lacking) and not _from_backup(vm):
-            found[vm.name] = "no node has its local disks; restore it with vm_from: backup, or remove it"
     return found
-
-
-def _from_backup(vm: Machine) -> bool:
-    """Whether disks that don't exist come from a backup."""
-    source = or_none(origin, vm)
-    return source is not None and source.kind == BACKUP
 
 
 def disk_pools(vm: Machine, disk: Object, inventory: Inventory) -> set[str]:

@@ -52,6 +52,12 @@ def platform(vm: Machine) -> Object:
     return {name: setting(vm, f"vm_{name}") for name in chosen} | {name: vm.get(f"vm_{name}") or "" for name in plain}
 
 
+def state_names(vm: Machine) -> list[str]:
+    """What a VM needs besides its disks, if it has had that."""
+    needs = {NVRAM: setting(vm, "vm_firmware") == "uefi", TPM: setting(vm, "vm_tpm")}
+    return [name for name, is_needed in needs.items() if is_needed]
+
+
 def state_images(vm: Machine, inventory: Inventory, pool: str, there: Set[str], new: bool) -> list[Object]:
     """The images in which a VM's firmware and TPM keep their state, so that it follows the VM.
 

@@ -27,7 +27,7 @@ REUSE = "vm_reuse_disks"
 def _undefined(inventory: Inventory) -> dict[str, list[str]]:
     """The VMs of this cluster that are known to have no definition, each with the volumes that have its name."""
     hardware = Hardware(inventory)
-    known = {*hardware.defined, *inventory.away, *inventory.once(out_of_reach)}
+    known = {*hardware.defined, *inventory.away, *out_of_reach(inventory)}
     known |= {name for facts in answers(inventory) for name in facts.get("vm_macs") or ()}
     found: dict[str, list[str]] = {vm.name: [] for vm in inventory.ordinary_vms() if vm.name not in known}
     for path in known_images(inventory) if found else ():

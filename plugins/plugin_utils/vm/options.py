@@ -35,9 +35,10 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.notations import mac_address
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import cloud_init, guest, macs, trunks
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm import cloud_init, guest, macs, naming, trunks
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import (
     check_disks,
+    check_missing,
     check_pools,
     disk_pools,
     is_copied,
@@ -285,6 +286,7 @@ def check(inventory: Inventory, networks: VmNetworks, problems: Problems, bad: s
     """Check all VMs; return the nodes that can run each."""
     among: dict[str, frozenset[str]] = {}
     check_pools(inventory, problems)
+    check_missing(inventory, problems)
     places, used = homes(inventory), []
     for vm in inventory.present():
         if vm.name in bad:
@@ -303,7 +305,9 @@ def _check_vm(vm: Machine, there: dict[str, Object], nodes: frozenset[str], inve
     """Check all but the networks of a VM. `there` are its domains, and `nodes` can run it."""
     yield from _check_origin(vm, inventory)
     if vm.name not in inventory.storage_vms:
-        yield from check_disks(vm, inventory)
+        # The size of a line says nothing while it may mean another disk.
+        yield from list(naming.check_disk_names(vm, inventory)) or check_disks(vm, inventory)
+    yield from naming.check_nic_names(vm, nic_names(vm.get("vm_nics")), inventory)
     yield from check_home(vm, there)
     yield from _check_login(vm, inventory)
     yield from _check_cpu(vm, there, nodes, inventory)

@@ -27,6 +27,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import (
     cloud_init,
     guest,
+    past,
     relocation,
     secure_boot,
     storage_vms,
@@ -35,11 +36,14 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import (
     disk_exists,
     disk_pools,
+    given_up,
     is_copied,
     known_images,
+    lost_volumes,
     out_of_reach,
     vm_disks,
     wanted_images,
+    why_left_alone,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.hardware import Hardware
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import local_pools, paired_pools
@@ -129,7 +133,7 @@ class VmPlan:
             "restores": [restore for vm in ours for restore in self.restores(vm)],
             "clones": [clone for vm in ours for clone in self.clones(vm)],
             "moves": [move for vm in ours for move in self.moves(vm)],
-            "disks": [disk for vm in ours for disk in self.disks(vm)],
+            "disks": [disk for vm in ours if not why_left_alone(vm.name, self.inventory) for disk in self.disks(vm)],
             "seeds": [self.seed(vm) for vm in present if vm.get("vm_image")]
             + [{"name": f"{vm.name}.{SEED}", "pool": self.pool} for vm in present if vm.get("vm_answer_files")],
             "secure_boot": secure_boot.plan(self.inventory, self.hardware, {vm.name: self.nvram(vm) for vm in secure}),
@@ -142,7 +146,8 @@ class VmPlan:
             "holders": self.holders,
             "pairs": self.pairs,
             "new_pairs": [pair for vm in ours for pair in self.new_pairs(vm)],
-            "out_of_reach": sorted(self.inventory.once(out_of_reach)),
+            "out_of_reach": out_of_reach(self.inventory),
+            "records": [one for vm in (*present, *lost) for one in self.record(vm)],
             "moved_away": relocation.undeclared(self.inventory),
             "storage_vms": {vm.name: self.storage_vm(vm) for vm in storage},
             "vms": {vm.name: self.summary(vm) for vm in (*storage, *present, *absent)},
@@ -222,7 +227,19 @@ class VmPlan:
         """The images with the state of a VM's firmware and TPM."""
         disks = vm_disks(vm, self.inventory)
         new = not any(disk_exists(vm, disk, self.inventory) for disk in disks)
+        new = new or guest.NVRAM in given_up(vm.name, self.inventory)
         return guest.state_images(vm, self.inventory, self.pool, self.existing.keys(), new)
+
+    def record(self, vm: Machine) -> list[Object]:
+        """What the record of a VM has to say once its disks exist; nothing if it does."""
+        if vm.get("vm_state") == "absent":
+            is_noted = "disks" in self.inventory.once(past.records).get(vm.name, {})
+            return [{"name": vm.name, "state": "absent"}] if is_noted else []
+        names = [disk["name"] for disk in vm_disks(vm, self.inventory)]
+        names += [image["name"].rpartition(".")[2] for image in self.states(vm)]
+        nics = vm_options.vm_nics(vm, self.networks)
+        addresses = [one.partition("/")[0] for nic in nics for one in (nic["address"], nic["floating"]) if one]
+        return past.record_change(vm.name, names, addresses, self.inventory)
 
     def new_pairs(self, vm: Machine) -> list[Object]:
         """The pair of a VM for each mirrored pool that has none of its disks yet."""
@@ -490,4 +507,5 @@ class VmPlan:
             "runs": self.runs(vm),
             "away": self.inventory.away.get(vm.name),
             "changes": self.changes(vm),
+            "lost": lost_volumes(vm.name, self.inventory),
         }

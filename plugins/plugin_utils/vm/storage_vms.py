@@ -28,6 +28,7 @@ LEAST_SYSTEM_MEMORY = 512 * MIB
 OSD_SHARE = 1.2
 # By default, a storage VM's address in the storage network is its node's plus this number.
 ADDRESS_STEP = 100
+PAGE = "docs/handbook/setup/storage-vms.md"
 
 
 def given_away(node: Machine) -> bool:
@@ -105,6 +106,34 @@ def _is_behind(device: Object, controller: Object) -> bool:
     return device["kernel"] in controller["disks"]
 
 
+def _controllers(vm: Machine, node: Machine, inventory: Inventory) -> list[Object]:
+    """The PCI devices with disks that a storage VM has now. While it has them, the node can't see what is on those."""
+    facts = node.facts or {}
+    own = next((one.get("pci_devices") for one in facts["domains"] if one["name"] == vm.name), None)
+    declared = {
+        selector
+        for other in inventory.vms.values()
+        if other.get("vm_node") == node.name
+        for selector in other.get("vm_pci_devices")
+    }
+    kept = [one for one in facts["pci_devices"] if one["kept_disks"] and one["kept_for"] not in declared]
+    return [one for one in kept if own is None or one["address"] in own]
+
+
+def _unlisted(vm: Machine, node: Machine, chosen: list[Object], inventory: Inventory) -> list[Object]:
+    """The disks of a storage VM whose controllers the inventory no longer chooses. Each may have an OSD."""
+    left = [one for one in _controllers(vm, node, inventory) if not any(_is_behind(disk, one) for disk in chosen)]
+    return [disk | {"path": _lasting(disk, []), "kept": True} for one in left for disk in one["kept_disks"]]
+
+
+def _stays(vm: Machine, device: Object) -> str:
+    """Why a disk stays in a storage VM, and how it leaves."""
+    return (
+        f"{device['path']} is no longer chosen for OSDs, but stays in {vm.name}, because it may have one; list it in "
+        f"ceph_osd_devices again, or see {PAGE}#remove-a-disk."
+    )
+
+
 def osd_count(vm: Machine, node: Machine, inventory: Inventory) -> int:
     """How many OSDs a storage VM runs."""
     return len(inventory.osd_disks.get(vm.name, [])) * (node.get("ceph_osds_per_device") or 1)
@@ -139,13 +168,16 @@ def complete_storage_vms(inventory: Inventory, problems: Problems, bad: set[str]
         done.add(node.name)
         chosen = or_none(selected, node) or []
         inventory.osd_disks[vm.name] = chosen
-        count = osd_count(vm, node, inventory)
+        unlisted = _unlisted(vm, node, chosen, inventory)
+        for device in unlisted:
+            problems.warn(node.name, _stays(vm, device))
+        count = osd_count(vm, node, inventory) + len(unlisted) * (node.get("ceph_osds_per_device") or 1)
         # The flavour of all VMs is not meant for it.
         own = vm.given - vm.flavoured
         memory = {} if "vm_memory" in own else {"vm_memory": memory_for_osds(node.get("ceph_osd_memory"), count)}
         vm.vars |= {"vm_flavour": ""} | memory
         vm.vars |= {} if "vm_vcpus" in own else {"vm_vcpus": 1 + count}
-        vm.vars["vm_pci_devices"] = [*vm.get("vm_pci_devices"), *selectors(node, chosen)]
+        vm.vars["vm_pci_devices"] = [*vm.get("vm_pci_devices"), *selectors(node, [*chosen, *unlisted])]
         attempt(problems, vm.name, _join, vm, node)
 
 
@@ -175,6 +207,8 @@ def check(inventory: Inventory, problems: Problems, bad: set[str]) -> None:
     for name in inventory.storage_vms:
         if name not in inventory.vms:
             problems.add(name, "it is in the group storage_vms, but not in vms; make storage_vms a child group of vms.")
+    for vm in (vm for vm in inventory.vms.values() if vm.name in inventory.storage_vms and vm.name not in bad):
+        problems.extend(vm.name, _check_removal(vm, inventory))
     owners: dict[str, str] = {}
     for vm in inventory.osd_vms():
         other = owners.setdefault(vm.get("vm_node") or "", vm.name)
@@ -183,6 +217,18 @@ def check(inventory: Inventory, problems: Problems, bad: set[str]) -> None:
     for node in inventory.nodes.values():
         if node.name not in bad and given_away(node):
             problems.extend(node.name, _check_node(node, owners))
+
+
+def _check_removal(vm: Machine, inventory: Inventory) -> Iterator[str]:
+    """Check that a storage VM has given back its disks before it goes. Their OSDs would stop with it."""
+    if vm.get("vm_state") != "absent" or not is_defined(vm, inventory):
+        return
+    if kept := [one["address"] for one in _controllers(vm, inventory.nodes[vm.get("vm_node")], inventory)]:
+        yield mistake(
+            "vm_state",
+            f"vm_state is absent, but it still has the disks behind {some(kept)}, which may have OSDs; see "
+            f"{PAGE}#move-the-osds-to-the-node-or-back.",
+        )
 
 
 def _check_node(node: Machine, owners: dict[str, str]) -> Iterator[str]:

@@ -56,6 +56,8 @@
     adopting: "{{ _preflight_adopting | default(false) }}"
     repairing: "{{ _preflight_repairing | default('vm' in ansible_skip_tags or not ansible_run_tags | intersect(['all', 'tagged', 'vm'])) }}"
     restoring: "{{ _preflight_restoring | default(false) }}"
+    empty_disks: "{{ empty_disks | default([], true) }}"
+    new_manager: "{{ _preflight_new_manager | default(false) }}"
     facts: false
     others: "{{ _preflight_others.results | default([]) }}"
   run_once: true

@@ -126,7 +126,8 @@ argument_specs:
         description:
           - The disks. The first is a clone of O(vm_image). If O(vm_image) is set and this list is empty, the VM has one disk, as large as the
             image.
-          - A disk that you remove from the list is detached, but not deleted.
+          - A disk that you remove from the list is detached, but not deleted. If lines without a name could then mean other disks, the run refuses,
+            and prints them with names.
         options:
           size:
             type: str

@@ -18,4 +18,7 @@ _vm_as_of: "{{ ansible_facts.cairn_node.run_began | default(omit) }}"
 _vm_changes: "{{ not _only_followers | default(false) }}"
 # The manager knows which VMs are being renamed, or are getting their disks back from the trash.
 _vm_unfinished: "{{ _unfinished_vms | default([]) }}"
-_vm_spared: "{{ _vm_unfinished + cairn_plan.out_of_reach + _vm_left_out | default([]) }}"
+# With --limit, nobody would make their local disks, which would then count as lost.
+_vm_beyond_limit: >-
+  {{ (cairn_plan.holders | dict2items | rejectattr('value', 'in', ansible_play_hosts_all) | map(attribute='key')) if ansible_limit is defined else [] }}
+_vm_spared: "{{ _vm_unfinished + cairn_plan.out_of_reach + _vm_beyond_limit + _vm_left_out | default([]) }}"

@@ -49,6 +49,7 @@ RULES = frozenset({"cairn.hci.libvirt : Write the rules", "cairn.hci.libvirt : L
 ROOM = frozenset({"cairn.hci.ha : Configure Pacemaker and fencing"})
 IMAGES = frozenset({"cairn.hci.vm : Restore, move, clone, create and grow disks, and write the seeds"})
 DOMAINS = frozenset({"cairn.hci.vm : Define, change, start and stop the VMs of each node"})
+RECORD = frozenset({"cairn.hci.vm : Define, change, start and stop the VMs of the cluster"})
 TRASH = frozenset({"cairn.hci.vm : Move the disks of removed VMs to the trash, and remove their seeds"})
 VM = f"vms.hosts.{GUEST}"
 TINY = "vms.hosts.tiny"
@@ -75,7 +76,7 @@ EDITS = (
     Edit(
         "another disk",
         {f"{VM}.vm_disks": [ROOT, DATA]},
-        ROOM | IMAGES | DOMAINS,  # Each disk costs QEMU memory.
+        ROOM | IMAGES | RECORD | DOMAINS,  # Each disk costs QEMU memory.
         (rf"{GUEST}\.disk1", r"disks\.disk1"),
         {"lsblk -bdno SIZE": "^ *1073741824$"},
     ),
@@ -103,7 +104,7 @@ EDITS = (
     Edit(
         "an interface on a new overlay",
         {"nodes.vars.network_overlays": {"blue": {"vni": 100}}, f"{VM}.vm_nics": [LAN, BLUE]},
-        NETWORK | RULES | IMAGES | DOMAINS,
+        NETWORK | RULES | IMAGES | RECORD | DOMAINS,
         ("blue",),
         {"ls /sys/class/net | grep -cv lo": "^2$"},
         {XML: "bridge='blue'", "nft list table inet cairn_protection": "4789 drop"},
@@ -111,7 +112,7 @@ EDITS = (
     Edit(
         "an interface on a second bridge",
         {"nodes.vars.network_bridges.aux": {"ports": [], "addresses": []}, f"{VM}.vm_nics": [LAN, BLUE, AUX]},
-        NETWORK | IMAGES | DOMAINS,
+        NETWORK | IMAGES | RECORD | DOMAINS,
         ("aux",),
         {"ls /sys/class/net | grep -cv lo": "^3$"},
         {XML: "bridge='aux'"},
@@ -119,7 +120,7 @@ EDITS = (
     Edit(
         "an interface and a disk removed",
         {f"{VM}.vm_nics": [LAN, BLUE], f"{VM}.vm_disks": [ROOT]},
-        ROOM | IMAGES | DOMAINS,
+        ROOM | IMAGES | RECORD | DOMAINS,
         (r"\+ nics\.aux: null", r"\+ disks\.disk1: null"),
         {"ls /sys/class/net | grep -cv lo": "^2$", "lsblk -dno NAME | wc -l": "^2$"},
         {"rbd ls vms": rf"{GUEST}\.disk1"},
@@ -173,7 +174,7 @@ EDITS = (
     Edit(
         "a new VM",
         {TINY: {"ansible_host": "10.121.0.105", "vm_vcpus": 1, "vm_node": "node2", "vm_disks": [ROOT, DATA]}},
-        ROOM | IMAGES | DOMAINS,
+        ROOM | IMAGES | RECORD | DOMAINS,
         (r"tiny\.disk0", r"tiny\.disk1"),
         node={"rbd ls vms": r"tiny\.disk0"},
         new="tiny",
@@ -181,7 +182,7 @@ EDITS = (
     Edit(
         "a VM removed, its disks kept",
         {f"{TINY}.vm_state": "absent"},
-        ROOM | DOMAINS | TRASH,
+        ROOM | RECORD | DOMAINS | TRASH,
         node={"rbd ls vms": r"tiny\.disk0"},
     ),
     Edit(

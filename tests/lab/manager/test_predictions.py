@@ -33,7 +33,10 @@ OTHERS = {
     "vm_firmware": ["bios", "uefi"],
     "vm_restart": ["allowed"],
     "vm_vcpus_max": [4, 8],
-    "vm_nics": [[{"network": "lan"}, {"network": "lan", "address": "dhcp"}], [{"network": "lan", "link": False}]],
+    "vm_nics": [
+        [{"network": "lan"}, {"name": "second", "network": "lan", "address": "dhcp"}],
+        [{"network": "lan", "link": False}],
+    ],
 }
 
 

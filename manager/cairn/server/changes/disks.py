@@ -7,10 +7,11 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import HOME
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.guest import NVRAM, TPM
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.positions import disk_names
 
 from cairn.models import Effect, EffectCode
 from cairn.server.cluster.news.saved import owner
-from cairn.server.inventory.declared import Declared, disk_names, disks_of
+from cairn.server.inventory.declared import Declared, disks_of
 from cairn.server.runs.differences import IMAGE, SEED
 from cairn.words import natural
 

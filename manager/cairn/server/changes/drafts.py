@@ -19,6 +19,7 @@ from cairn.server.inventory.files.rename import USERS, check_renamed, referrers,
 from cairn.server.inventory.git import GitError
 from cairn.server.inventory.history import Record, hosts_of
 from cairn.server.inventory.inventory import Draft
+from cairn.server.inventory.naming import with_names
 from cairn.server.inventory.networks.edits import rebased, removal
 from cairn.server.inventory.revert import merge, opposite
 from cairn.server.inventory.words import coming_back, image_effects, renaming_effects, title_of
@@ -196,7 +197,9 @@ class Drafts:
         # A VM that comes back by an edit must be the tenant's again.
         own = {vm: group for vm, groups in record.left.items() for group in groups if group in user.groups}
         edits = [edit.model_copy(update={"group": own.get(edit.host, edit.group)}) for edit in record.edits]
-        return self.inventory.way_back(record.model_copy(update={"edits": edits}))
+        draft = self.inventory.way_back(record.model_copy(update={"edits": edits}))
+        named = [with_names(edit, draft.before, draft.after, disks.pools_of(now)[0]) for edit in draft.edits]
+        return draft if named == list(draft.edits) else self.inventory.draft(named, now.commit)
 
     def _push_back(self, record: Record) -> Draft:
         """Return all of a push taken back, or refuse: its edits may be a small part of it."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
@@ -213,11 +213,6 @@ def disks_of(values: Mapping[str, Any]) -> list[dict[str, Any]]:
 def first_cd(values: Mapping[str, Any]) -> str:
     """Return the CD that a VM can start from, if it has one."""
     return str(next(iter(values.get("vm_cdroms") or []), ""))
-
-
-def disk_names(disks: Sequence[Mapping[str, Any]]) -> list[str]:
-    """Return the names of disks, which have their number if they have none."""
-    return [disk.get("name") or f"disk{number}" for number, disk in enumerate(disks)]
 
 
 def _lean(spec: Mapping[str, Any], value: Any) -> Any:

@@ -21,9 +21,10 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
     pools,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import origin
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.positions import disk_names
 
 from cairn.models import Allowance, Problem, Quota, Vm
-from cairn.server.inventory.declared import Declared, disk_names, disks_of
+from cairn.server.inventory.declared import Declared, disks_of
 
 # The variables that decide what a VM takes.
 COUNTED = ("vm_state", "vm_vcpus", "vm_memory", "vm_disks", "vm_image", "vm_from")

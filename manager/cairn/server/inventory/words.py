@@ -6,9 +6,10 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.positions import disk_names
 
 from cairn.models import Edit, Effect, EffectCode, Restart
-from cairn.server.inventory.declared import Declared, disk_names, disks_of
+from cairn.server.inventory.declared import Declared, disks_of
 from cairn.server.texts import HIDDEN
 
 NAMES = {"vm_vcpus": "CPUs", "vm_vcpus_max": "max. CPUs", "vm_memory_max": "max. memory", "ansible_host": "address"}

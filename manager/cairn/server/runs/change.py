@@ -25,7 +25,7 @@ from cairn.server.runs.task import Task, Uncertain, checked
 
 MODULES = (
     *("cloud_init_seed", "domain", "node_image", "node_info", "rbd_image", "rbd_image_info", "rbd_trash"),
-    *("vm", "vm_clone", "vm_disk", "vm_identity", "vm_rename", "vm_steps"),
+    *("vm", "vm_clone", "vm_disk", "vm_identity", "vm_record", "vm_rename", "vm_steps"),
 )
 TITLES = {
     steps.DISKS: "Prepare the disks and seeds",
@@ -127,7 +127,7 @@ class Change:
             "another run gives out addresses": pooled
             and not self.order.check
             and any(word in one for one in holders for word in CREATING),
-            "a pool with one of the disks is silent": not set(vms).isdisjoint(whole["out_of_reach"]),
+            "one of the disks is lost, or its pool is silent": not set(vms).isdisjoint(whole["out_of_reach"]),
             "a node with one of the disks is away": any(
                 vm in vms and node not in self.order.logins for vm, node in whole["holders"].items()
             ),

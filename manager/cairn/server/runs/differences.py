@@ -77,6 +77,8 @@ def differences(diff: Any, module: str) -> Iterator[Effect]:
         if not isinstance(part, Mapping):
             continue
         own = part.get("module", module)
+        if own == "vm_record":  # It only repeats what happens to the VM.
+            continue
         # A base image in a node's files is named like one in Ceph.
         is_file = own == "node_image"
         kind = VM if own in VMS else IMAGE if is_file else own.replace("_", " ")

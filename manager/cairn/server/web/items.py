@@ -14,10 +14,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Resource
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.way import is_inside
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import nic_names
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.positions import disk_names
 
 from cairn.errors import Refused
 from cairn.models import Problem
-from cairn.server.inventory.declared import Declared, disk_names, disks_of
+from cairn.server.changes.disks import pools_of
+from cairn.server.inventory.declared import Declared, disks_of
+from cairn.server.inventory.naming import named_disks, named_nics
 
 Item = dict[str, Any]
 
@@ -56,6 +59,7 @@ def with_disk(declared: Declared, vm: str, place: int, disk: Item | None, used: 
         return {}
     if not after and declared.vms[vm]["vm_image"]:
         raise Refused(Problem(text=f"This is the only disk of {vm}; remove the VM instead."))
+    after = named_disks(disks, after, pools_of(declared)[0], returning=False)
     return {"vm_disks": [one or {"name": name} for one, name in zip(after, disk_names(after), strict=True)]}
 
 
@@ -67,6 +71,7 @@ def with_nic(declared: Declared, vm: str, place: int, nic: Item | None) -> dict[
     after = _replace(nics, place, nic, nic_names)
     if after == nics:
         return {}
+    after = named_nics(nics, after)
     old_host, written = values.get("ansible_host"), declared.lean("vm_nics", values["vm_nics"] or [])
     old = nics[place] if place < len(nics) else {}
     heir = nic or next(iter(after), {})

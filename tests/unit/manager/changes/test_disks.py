@@ -112,3 +112,19 @@ def test_a_removal_that_never_began_has_left_the_disks_in_their_pools(changes, r
     back = changes.revert(removal.id, OPS1)
     assert back.restores == []
     assert texts(back)[0].startswith("web1 gets from the pool, with the data that is there: disk0, data")
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "names"),
+    [
+        ([{"size": "9GiB"}], [{"size": "9GiB"}, {"size": "9GiB"}], ["disk0"]),
+        ([{"size": "9GiB"}], [{"size": "9GiB"}, {"size": "1GiB"}], [None]),
+        ([{"size": "9GiB"}, {"size": "1GiB"}], [{"size": "9GiB"}], [None, "disk1"]),
+    ],
+)
+def test_the_way_back_has_the_names_that_the_plan_needs(changes, stored, first, second, names):
+    stored.add("vms/web1.disk1")
+    done(changes, Edit(host="web1", settings={"vm_disks": first}))
+    back = changes.revert(done(changes, Edit(host="web1", settings={"vm_disks": second})).id, OPS1)
+    disks = changes.inventory.declared(changes.history.get(back.id).commit).vms["web1"]["vm_disks"]
+    assert [one.get("name") for one in disks] == names

@@ -214,6 +214,14 @@ def test_a_vm_that_is_off(healthy: Recording, target: str, state: str) -> None:
     assert states(healthy)["web1"] == (state, "")
 
 
+def test_a_vm_is_off_because_it_has_lost_a_disk(healthy: Recording) -> None:
+    test_a_vm_that_is_off(healthy, "Stopped", "stopped")
+    assert healthy.sentences == ["web1 is off, but should run."]
+    saved = healthy.known.saved
+    healthy.know(saved=saved.learn({"disks": [one for one in saved.disks or () if one != "vms/web1.disk0"]}))
+    assert [one.partition(";")[0] for one in healthy.sentences] == ["web1 has lost disk0"]
+
+
 def test_a_vm_waits_for_its_next_start(healthy: Recording) -> None:
     assert healthy.watch.cib
     text = next(iter(healthy.known.registry.values()))

@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from types import SimpleNamespace
 
-from cairn.models import Pool, RunState
+from cairn.models import Edit, Pool, RunState
 from cairn.server.web import live
 from cairn.server.web.view import View
 
@@ -67,3 +67,14 @@ def test_a_revert_without_its_disks_offers_empty_ones(desk):
     way = f"/changes/{removal.id}/revert?empty_disks=true"
     assert f'formaction="{way}"' in desk.text(f"/changes/{back.id}")
     assert (back.restores, desk.post(way, {}).restores) == (["vms/plain.disk0"], [])
+
+
+def test_detaching_one_of_several_alike_names_the_others(desk):
+    alike = {
+        "vm_disks": [{"size": "30GiB"}] * 2,
+        "vm_nics": [{"network": "lan"}, {"network": "lan", "address": "dhcp"}],
+    }
+    desk.parts.changes.apply(desk.parts.changes.propose([Edit(host="plain", settings=alike)], OPS1).id, OPS1)
+    for variable, name in (("vm_disks", "disk0"), ("vm_nics", "lan")):
+        change = desk.change(f"/vms/plain/items/{variable}/1/detach")
+        assert [one["name"] for one in desk.settings(change, "plain")[variable]] == [name]

@@ -16,7 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.health.nodes import cert
 from ansible_collections.cairn.hci.plugins.module_utils.health.vms import vm_problems
 from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
-from ansible_collections.cairn.hci.plugins.plugin_utils.reports.overview import update_problems
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports.overview import lost_lines, update_problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.reports.status import status
 
 GIB = 1024**3
@@ -378,3 +378,18 @@ def test_the_status_says_why_no_node_could_read_the_cluster() -> None:
     assert "the state of the cluster: out of memory" in status_table(nodes, {"nodes": ["node1"]})
     nodes["node2"] = {"cairn_status": {"errors": {}}}
     assert "out of memory" not in status_table(nodes, {"nodes": list(nodes)})
+
+
+@pytest.mark.parametrize(
+    ("second", "lost"),
+    [
+        ({"pools": {"fast": {"volumes": []}}}, ["db1 has lost disk0", "web1 has lost disk1, tpm"]),
+        ({"pools": {"fast": {"volumes": ["web1.disk1", "db1.disk0"]}}}, ["web1 has lost tpm"]),
+        ({"pools": {"fast": {"volumes": None}}}, ["web1 has lost tpm"]),
+        (None, ["web1 has lost tpm"]),
+    ],
+)
+def test_lost_volumes_are_named_unless_they_may_be_where_nobody_answers(second, lost):
+    first = {"pools": {"fast": {"volumes": []}}, "domains": [{"name": "db1", "volumes": ["fast/db1.disk0"]}]}
+    volumes = {"stored": ["vms/web1.disk0"], "needed": {"web1": ["vms/web1.disk0", "fast/web1.disk1", "vms/web1.tpm"]}}
+    assert [one.partition(";")[0] for one in lost_lines({"node1": first, "node2": second}, volumes, {})] == lost

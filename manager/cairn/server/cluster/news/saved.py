@@ -10,6 +10,7 @@ from functools import cached_property
 from typing import Any, TypeVar
 
 from ansible_collections.cairn.hci.plugins.module_utils.health.backups import backup_record, moment
+from ansible_collections.cairn.hci.plugins.module_utils.health.vms import stored_names
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD
 from pydantic import ValidationError
 
@@ -40,6 +41,11 @@ class Archive:
     def stored(self) -> frozenset[str] | None:
         """What is in the pools of all kinds, as pool/name; None if the store has not said yet."""
         return None if self.disks is None else self.disks.union(self.volumes)
+
+    @cached_property
+    def stored_names(self) -> set[str] | None:
+        """The same without their pools."""
+        return None if self.stored is None else stored_names(self.stored)
 
     def learn(self, news: Mapping[str, Any]) -> Archive:
         """Return what is known after some news; the same if they are about something else."""

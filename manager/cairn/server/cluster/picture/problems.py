@@ -14,6 +14,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.problem import ERROR, PA
 from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem as Found
 
 from cairn.models import Level, Loss, NodeState, Problem, State, VmState
+from cairn.server.cluster.news.domains import Definition
 from cairn.server.cluster.news.known import Known
 from cairn.words import are, count
 
@@ -113,12 +114,25 @@ def _vms(known: Known, state: State) -> Iterator[Found]:
         disk_fails = domain and domain.disk_fails and vm.state != VmState.FAILED
         if own := list(vms.domain_problems({"name": vm.name, "uuid": uuid, "disk_fails": disk_fails})):
             yield from own
+        elif vm.state in (VmState.FAILED, VmState.STOPPED) and wanted and (lost := _lost(known, state, definition)):
+            yield from vms.lost_problems(vm.name, lost)
         elif vm.state == VmState.FAILED:
             yield pacemaker.not_started(vm.name, "Stopped", failures)
         elif vm.state == VmState.STOPPED and wanted:
             yield from vms.power_problems(vm.name, "running", "stopped" if there else vms.UNDEFINED)
         elif not vm.declared and vm.state != VmState.STOPPED:
             yield vms.undeclared(vm.name)
+
+
+def _lost(known: Known, state: State, definition: Definition | None) -> list[str]:
+    """Return the volumes that a VM needs and no pool has. Those of a VM that runs may be newer than the listing."""
+    if definition is None or known.saved.stored_names is None or not state.storage.answers:
+        return []
+    options, is_whole = definition.options, all(machine.answers for machine in known.machines.values())
+    needed = [f"{one['pool']}/{one['image']}" for one in (*options["disks"], options["nvram"]) if "image" in one]
+    others = {pool for node in known.nodes.values() for pool in node.get("storage_pools") or ()}
+    heard = {pool.name for pool in state.other_pools} - {pool.name for pool in state.other_pools if pool.errors}
+    return vms.missing_volumes(needed, known.saved.stored_names, others - heard if is_whole else others)
 
 
 def _doubles(known: Known) -> Iterator[Found]:

@@ -8,6 +8,7 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.address_space import default_maximum
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.positions import disk_names
 from fastapi import APIRouter
 from fastapi.responses import Response
 
@@ -15,7 +16,7 @@ from cairn.errors import Missing, Refused
 from cairn.models import ChangeState, Role, Vm, VmState
 from cairn.server.access import check_console
 from cairn.server.changes.disks import detached
-from cairn.server.inventory.declared import disk_names, first_cd
+from cairn.server.inventory.declared import first_cd
 from cairn.server.references import why_no_snapshot
 from cairn.server.web import charts, entries, troubles
 from cairn.server.web.fields import vm_fields

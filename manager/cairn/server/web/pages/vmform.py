@@ -8,6 +8,7 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.positions import disk_names
 from fastapi import APIRouter
 from fastapi.responses import Response
 
@@ -16,7 +17,6 @@ from cairn.models import Edit, Problem, Role
 from cairn.server.changes.disks import part, pools_of
 from cairn.server.cluster.news.saved import owner
 from cairn.server.guests.images import kinds_of
-from cairn.server.inventory.declared import disk_names
 from cairn.server.inventory.inherited import set_by_groups
 from cairn.server.web.entries import change_of
 from cairn.server.web.fields import Field, label, vm_fields

@@ -5,6 +5,7 @@ from __future__ import annotations
 from contextlib import closing, nullcontext
 from types import SimpleNamespace
 from typing import Any
+from xml.etree.ElementTree import fromstring
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import report
@@ -39,10 +40,19 @@ def test_the_registry_has_the_sizes_of_stopped_vms() -> None:
         "db1": "<domain><memory>2097152</memory><vcpu>1</vcpu></domain>",
         "odd1": "<domain><memory unit='GiB'>1</memory><vcpu>1</vcpu></domain>",
     }
-    store = SimpleNamespace(entries=lambda _name: dict(texts), read=lambda _table: {})
+    store = SimpleNamespace(entries=lambda _name: dict(texts), read=lambda *_what: {})
     connection: Any = SimpleNamespace(store=lambda _pool: nullcontext(store))
     assert registry.interfaces(connection, {"vms"})["vm_sizes"] == {
         "web1": {"vcpus": 2, "memory": GIB},
         "db1": {"vcpus": 1, "memory": 2 * GIB},
         "odd1": None,
     }
+
+
+def test_the_registry_has_the_volumes_that_a_vm_needs() -> None:
+    rbd = "<source protocol='rbd' name='vms/web1.{}'/>".format
+    text = f"""<domain><name>web1</name><os><nvram type='network'>{rbd("nvram")}</nvram></os><devices><tpm/>
+      <disk type='network' device='disk'>{rbd("disk0")}</disk>
+      <disk type='network' device='cdrom'>{rbd("seed")}<alias name='ua-cloud-init'/></disk>
+      <disk type='file' device='disk'><source file='/srv/old.qcow2'/></disk></devices></domain>"""
+    assert registry.needed_volumes(fromstring(text), "vms") == ["vms/web1.disk0", "vms/web1.nvram", "vms/web1.tpm"]

@@ -149,7 +149,7 @@ def test_domains_are_found_where_libvirt_does_not_answer(tmp_path: Path) -> None
     text = text.replace("web1", "web2").replace("</domain>", nic)
     write(tmp_path / "run/libvirt/qemu/web2.xml", f"<domstatus>{text}</domstatus>")
     web1 = {"name": "web1", "uuid": "u", "memory": 1024**2, "vcpus": 4, "active": True, "isolated": False, "macs": []}
-    web1 |= {"bridges": [], "hardware": 1, "depends_on_qemu": False}
+    web1 |= {"bridges": [], "volumes": [], "pci_devices": [], "hardware": 1, "depends_on_qemu": False}
     web2 = web1 | {"name": "web2", "isolated": True, "bridges": ["br-int"], "transient": True}
     assert libvirt_report.domains_in_files(tmp_path) == [web1 | {"transient": False}, web2]
 

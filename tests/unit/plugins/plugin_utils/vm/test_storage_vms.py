@@ -10,7 +10,7 @@ import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.cairn.hci.plugins.plugin_utils.reports import plan_text
 
-from ..conftest import GIB, REPORT, Change, both, device, put
+from ..conftest import GIB, REPORT, Change, both, device, domain, put
 from ..conftest import pci_device as controller
 
 DISK1 = "/dev/disk/by-id/nvme-disk1"
@@ -311,3 +311,38 @@ def test_no_security_group_cuts_off_the_osds(storage: Any) -> None:
     storage.nodes["network_security_groups"] = {"managed": {"allow": ["tcp/22"]}}
     storage.hosts["store1"]["vm_nics"][1]["groups"] = ["managed"]
     assert "could cut off its OSDs" in "".join(storage.judge()[0])
+
+
+def second_disk(world: Any) -> str:
+    """Give the storage VM of node1 another controller, and return the name of its disk."""
+    give_away(world)
+    second = device("other", kernel="nvme1n1")
+    noted = [{key: second[key] for key in ("aliases", "size", "type")}]
+    kept = controller("0000:04:00.0", kept=True, kept_for=second["path"], kept_disks=noted, driver="vfio-pci")
+    world.facts["node1"]["pci_devices"].append(kept)
+    return str(second["path"])
+
+
+def test_a_disk_that_is_no_longer_chosen_stays_but_gets_no_new_osd(storage: Any) -> None:
+    second_disk(storage)
+    before = storage.plan()["storage_vms"]["store1"]
+    storage.nodes["ceph_osd_devices"] = ["/dev/disk/by-id/nvme-disk*"]
+    after = storage.plan()["storage_vms"]["store1"]
+    assert (after["domain"], after["devices"]) == (before["domain"], [DISK1])
+
+
+def test_a_storage_vm_does_not_get_the_disk_of_another_vm(storage: Any) -> None:
+    storage.hosts["web1"] |= {"vm_node": "node1", "vm_pci_devices": [second_disk(storage)]}
+    storage.nodes["ceph_osd_devices"] = ["/dev/disk/by-id/nvme-disk*"]
+    assert storage.plan()["storage_vms"]["store1"]["domain"]["pci_devices"] == ["0000:03:00.0"]
+    del storage.hosts["web1"]["vm_pci_devices"]
+    storage.facts["node1"]["domains"] = [domain("store1", pci_devices=["0000:03:00.0"])]
+    assert storage.plan()["storage_vms"]["store1"]["domain"]["pci_devices"] == ["0000:03:00.0"]
+
+
+def test_a_storage_vm_with_disks_is_not_removed(storage: Any) -> None:
+    give_away(storage)
+    storage.facts["node1"]["domains"] = [domain("store1", pci_devices=["0000:03:00.0"])]
+    storage.hosts["node1"]["ceph_osd_placement"] = "host"
+    storage.hosts["store1"]["vm_state"] = "absent"
+    assert any("still has the disks behind 0000:03:00.0" in one for one in storage.errors())
