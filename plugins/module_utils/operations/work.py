@@ -57,8 +57,11 @@ REPETITIONS = {
     Job.ROLLBACK: (Operation.STOP, Operation.ROLLBACK, Operation.RESTORE),
     Job.RESTORE: (Operation.STOP, Operation.RESTORE),
 }
-# What gives the names of a VM's volumes another meaning. A move has left a volume that it knows by its name.
-NAMING = {Job.MOVE: (Operation.RENAME, Operation.MOVE, Operation.RESTORE)}
+# What waits even for a note that holds nothing else back, because it would change a name that the note has.
+NAMING = {
+    Job.MOVE: (Operation.RENAME, Operation.MOVE, Operation.RESTORE),
+    Job.SNAPSHOT: (Operation.RENAME, Operation.MOVE),
+}
 
 
 class Overtaken(ResourceError):
@@ -80,8 +83,8 @@ class Note:
 
     @property
     def key(self) -> str:
-        """Its place in the record."""
-        return f"{self.job}/{self.subject}"
+        """Its place in the record. Only a note without a subject takes that of an earlier one."""
+        return f"{self.job}/{self.subject}/{self.since}" if self.subject else self.job
 
     @property
     def title(self) -> str:

@@ -237,7 +237,6 @@ def rename_notes(image: Volume, old: str, new: str, *, seed: bool) -> None:
     if seed and INSTANCE not in notes:
         image.set_note(INSTANCE, instance_id(old))
     for key, value in notes.items():
-        if key.startswith(RECORD):
-            record = json.loads(value)
+        if key.startswith(RECORD) and (record := json.loads(value))["vm"] == old:
             disks = [f"{pool}/{new}{name.removeprefix(old)}" for pool, name in map(split, record["disks"])]
             image.set_note(key, json.dumps(record | {"vm": new, "disks": disks}))

@@ -1,0 +1,350 @@
+"""Each operation ends before each of its writes in turn, and then anything else comes.
+
+No guest runs on mixed or outdated disks, no acknowledged write is lost, and nothing is left behind. A failure prints
+every write. `make test` tries a seeded share of the points; the marker `slow` has all.
+"""
+
+from __future__ import annotations
+
+import copy
+import inspect
+import json
+import textwrap
+from contextlib import closing
+from functools import cache
+from random import Random
+
+import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.agent import settlers
+from ansible_collections.cairn.hci.plugins.module_utils.backup.job import VmBackup
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import arrival
+from ansible_collections.cairn.hci.plugins.module_utils.operations import claims, work
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import on_behalf_of
+from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import DEFINITION, HELD, RECORD, TRASHED, UNFINISHED
+from ansible_collections.cairn.hci.plugins.module_utils.pools.places import place_of
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, converge
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots
+from ansible_collections.cairn.hci.plugins.module_utils.transfer import definition
+from ansible_collections.cairn.hci.plugins.module_utils.transfer.arrival import ArrivingImages
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
+
+from . import engines
+from .engines import KINDS, SIZE, Here, MemoryStore, timer, transition
+from .world import NODE, Disk, World, volumes_in
+
+DISKS = ("disk0", "disk1")
+SHARE = 0.04
+
+
+@cache
+def checked(module, arguments):
+    return library.call(module, json.loads(arguments), check_mode=False)
+
+
+def task(module, **arguments):
+    call = checked(module, json.dumps(arguments))
+    params = copy.deepcopy(call.params)
+    with closing(call.entry.target(params)) as resource:
+        converge(resource, params[resource.plural], check_mode=False)
+
+
+def power(wanted, **more):
+    task("vm_power", vms=[{"name": "web1", "power": wanted}], nodes=[NODE], **more)
+
+
+def disks_in(pool):
+    return [{"name": name, "pool": pool} for name in DISKS]
+
+
+def snapshot(name="new", state="present"):
+    task("vm_snapshot", snapshots=[{"vm": "web1", "name": name, "state": state}])
+
+
+def snapshot_removal():
+    snapshot("old", "absent")
+
+
+def rollback():
+    Here.world.asked.append(Here.world.good)
+    snapshot("good", "rolled_back")
+
+
+def clone():
+    task("vm_clone", clones=[{"name": "web5", "vm": "web1", "disks": disks_in("a")}])
+
+
+def rename():
+    task("vm_rename", vms=[{"name": "web1", "to": "www1"}], nodes=[NODE])
+
+
+def move():
+    disks = [one | {"image": f"web1.{one['name']}"} for one in disks_in("b")]
+    task("vm_disk", vms=[{"name": "web1", "disks": disks}], nodes=[NODE], ceph_secret_uuid="0")
+
+
+def backup():
+    with Storage({"timeout": 1}) as storage, VmFinder(storage, "vms") as finder:
+        VmBackup(finder, engines.Repository(), engines.BACKUPS, engines.nothing).run("web1")
+
+
+def restore():
+    """As restore.yml does it."""
+    Here.world.asked.append(Here.world.backups[0]["held"]["disk0"])
+    power("stopped")
+    task("restored_vm", vms=[{"name": "web1", "point": "00000000", "over": True}])
+    power("running")
+
+
+def restore_as_new():
+    task("restored_vm", vms=[{"name": "web6", "vm": "web1", "point": "00000000", "disks": disks_in("a")}])
+
+
+def import_():
+    source = {"pool": "a", "format": "xva", "path": "/old.xva", "offset": 0, "length": SIZE, "data": 8, "copied": True}
+    with closing(ArrivingImages({"timeout": 1, "machine": "web7", "xapi": None})) as images:
+        converge(images, [source | {"name": f"web7.{name}", "export": name} for name in DISKS], check_mode=False)
+
+
+def removal():
+    """As the role vm does it, with vm_delete_disks."""
+    images = [{"pool": pool, "name": f"web1.{name}", "state": "absent"} for pool in "ab" for name in DISKS]
+    with on_behalf_of(engines.Wish()):
+        task("vm", vms=[{"name": "web1", "state": "absent"}], members=[NODE])
+        task("rbd_image", images=images)
+
+
+def trash(vm="kept", state="trashed"):
+    task("rbd_trash", images=[{"pool": "a", "name": f"{vm}.{name}", "state": state} for name in DISKS], nodes=[NODE])
+
+
+def return_from_the_trash():
+    trash("gone", "restored")
+
+
+# The operations, each with the job that its note names.
+OPERATIONS = {
+    snapshot: work.Job.SNAPSHOT,
+    snapshot_removal: work.Job.SNAPSHOT,
+    rollback: work.Job.ROLLBACK,
+    clone: work.Job.CLONE,
+    rename: work.Job.RENAME,
+    move: work.Job.MOVE,
+    backup: work.Job.BACKUP,
+    restore: work.Job.RESTORE,
+    restore_as_new: work.Job.RESTORE,
+    import_: work.Job.IMPORT,
+    removal: work.Job.REMOVE,
+    trash: work.Job.TRASH,
+    return_from_the_trash: work.Job.TRASH,
+}
+
+
+def start():
+    power("running")
+
+
+def shutdown():
+    power("stopped")
+
+
+def failover():
+    Here.world.guests.clear()
+    transition()
+
+
+def node_shutdown():
+    """Pacemaker stops the VM by itself, which waits for nothing."""
+    for name in list(Here.world.guests):
+        engines.agent.ask_to_stop(name)
+    transition()
+
+
+def start_without_a_claim():
+    """As while the store is silent."""
+    for domain in engines.domains():
+        if domain.guest.paused:
+            arrival.resume_guest(domain)
+    Here.world.let_guests_write()
+    failover()
+
+
+def interrupted_timer():
+    """It gets one write further each time."""
+    assert any(map(timer, range(1, 60)))
+
+
+FOLLOWERS = (start, shutdown, failover, node_shutdown, start_without_a_claim, timer, interrupted_timer, *OPERATIONS)
+
+
+def run(operation, writes=float("inf")):
+    """Return the process, and why it has failed."""
+    with Here.world.process(operation.__name__, writes) as process:
+        try:
+            operation()
+        except ResourceError as error:
+            Here.world.history.append(f"is refused: {error}")
+            return process, str(error)
+    return process, ""
+
+
+def definition_of(kind):
+    sources = (f"<source file='{place_of(KINDS[kind], f'a/web1.{name}')}'/>" for name in DISKS)
+    disks = "".join(
+        f"<disk type='file' device='disk'><driver cache='none'/>{source}<target dev='vd{letter}' bus='virtio'/>"
+        f"<alias name='ua-disk-{name}'/></disk>"
+        for name, source, letter in zip(DISKS, sources, "ab", strict=True)
+    )
+    size = "<memory unit='KiB'>1024</memory><vcpu>1</vcpu><os><type>hvm</type></os>"
+    return f"<domain type='qemu'><name>web1</name><uuid>1</uuid>{size}<devices>{disks}</devices></domain>"
+
+
+def new_world(kind, is_running, operation):
+    """web1 has a backup and two snapshots, which only a disk that is off takes along, and only between linked pools."""
+    world = Here.world = World(kind)
+    for name in (f"{vm}.{disk}" for vm in ("web1", "kept") for disk in DISKS):
+        world.pools["a"][name] = Disk(str(world.number()), SIZE, world.acknowledged)
+    for disk in DISKS:
+        world.pools["a"][f"gone.{disk}{TRASHED}1"] = Disk(str(world.number()), SIZE, world.acknowledged)
+    registry.write_definitions(MemoryStore(), {"web1": definition_of(kind)}, [])
+    role = "<meta_attributes><nvpair name='target-role' value='Started'/></meta_attributes>"
+    resource = f"<primitive id='vm-web1' class='ocf' provider='cairn' type='vm'>{role}</primitive>"
+    world.cib = f"<cib><configuration><resources>{resource}</resources><constraints/></configuration></cib>"
+    transition()
+    with world.process("beforehand"):
+        backup()
+        world.good = None
+        if operation is not move or (kind == "linked" and not is_running):
+            snapshot("old")
+            snapshot("good")
+            world.good = world.disk("a/web1.disk0").snapshots["good"][1]
+        world.let_guests_write()
+        power("running" if is_running else "stopped")
+    world.history.clear()
+    return world
+
+
+def examine(world):
+    """Let the timer and a person do their parts, and look at what is left."""
+    timer()
+    for note in work.notes(MemoryStore()):
+        if note.needs_person:
+            world.require(not world.guests, "a VM runs although its note says that it can't")
+            _process, error = run({work.Job.ROLLBACK: rollback, work.Job.RESTORE: restore}[note.job])
+            world.require(not error, "repeating it is not enough")
+            timer()
+    world.require(not work.notes(MemoryStore()), "a note is left behind")
+    for guest in world.guests.values():
+        world.require(not (guest.paused or guest.metadata or guest.copy), "a guest is left behind")
+    examine_volumes(world)
+    world.let_guests_write()
+    world.require_kept()
+    # Its next start is the proof.
+    for name, text in registry.read(MemoryStore())[0].items():
+        world.guests.clear()
+        world.require(all(map(world.disk, volumes_in(text))), f"{name} lacks a disk")
+        world.boot(name, text)
+
+
+def examine_volumes(world):
+    own = {}
+    for pool, there in world.pools.items():
+        for name, disk in there.items():
+            world.require(not name.endswith((HELD, UNFINISHED)), f"{pool}/{name} is left behind")
+            if TRASHED not in name:
+                own.setdefault(name.partition(".")[0], []).append((name.partition(".")[2], disk))
+    with Storage({"timeout": 1}) as storage:
+        snapshots = list_snapshots(storage)
+    for vm, disks in own.items():
+        world.require(sorted(name for name, _disk in disks) == list(DISKS), f"{vm} has too many disks, or too few")
+        world.require(len({disk.generation for _name, disk in disks}) == 1, f"{vm} has mixed disks")
+        recorded = {one["name"] for one in snapshots.get(vm, [])}
+        for name in {name for _name, disk in disks for name in disk.snapshots}:
+            held = {disk.snapshots.get(name, (0, None))[1] for _name, disk in disks}
+            world.require(name in recorded and len(held) == 1, f"half of the snapshot {name} of {vm} is left behind")
+        keys = {key for _name, disk in disks for key in disk.notes if key.startswith((RECORD, DEFINITION))}
+        world.require(len(keys) == 2 * len(recorded), f"a record of a snapshot of {vm} is left behind")
+        world.require(all(one["complete"] for one in snapshots.get(vm, [])), f"{vm} has an incomplete snapshot")
+
+
+def interrupt(operation, kind, is_running, share=1.0):
+    """Return the number of points, and of the histories that were tried."""
+    before, random = new_world(kind, is_running, operation), Random(f"{operation.__name__} {kind} {is_running}")
+    Here.world = before.copy()
+    whole, error = run(operation)
+    Here.world.require(not error and whole.writes, "it fails without an interruption")
+    examine(Here.world)
+    tried, jobs = 0, set()
+    for point in range(len(whole.writes)):
+        interrupted = Here.world = before.copy()
+        run(operation, point)
+        jobs |= {note.job for note in claims.interrupted(MemoryStore())}
+        for follower in (one for one in FOLLOWERS if random.random() < share):
+            world = Here.world = interrupted.copy()
+            _process, error = run(follower)
+            world.require(not error or follower is not operation, "repeating it is not enough")
+            examine(world)
+            tried += 1
+    assert OPERATIONS[operation] in jobs, "it has no note"
+    return len(whole.writes), tried
+
+
+@pytest.fixture(autouse=True)
+def _simulated(monkeypatch):
+    engines.install(monkeypatch)
+
+
+STATES = [(kind, is_running) for kind in KINDS for is_running in (True, False)]
+
+
+@pytest.mark.parametrize("operation", OPERATIONS)
+def test_some_points(operation):
+    assert sum(interrupt(operation, *state, SHARE)[1] for state in STATES[::3])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("state", STATES, ids=str)
+@pytest.mark.parametrize("operation", OPERATIONS)
+def test_all_points(operation, state, record_property):
+    points, histories = interrupt(operation, *state)
+    record_property("points", points)
+    assert histories == points * len(FOLLOWERS)
+
+
+def test_each_job_and_each_operation_is_tried():
+    assert set(OPERATIONS.values()) == set(work.Job) == settlers.SETTLERS.keys()
+    # A new operation goes above, or here with the tests that end it at any moment.
+    elsewhere = {
+        Operation.CHANGE: "each of its writes leaves a whole VM, and the next run plans from there",
+        Operation.EXPORT: "it only reads a snapshot",
+        Operation.MIGRATE: "operations/test_histories.py",
+        Operation.MIRROR: "mirror/ and relocation/ have histories of both clusters",
+        **dict.fromkeys((Operation.START, Operation.STOP, Operation.POWER_OFF, Operation.FAILOVER), "one write"),
+    }
+    assert set(Operation) - elsewhere.keys() <= set(work.Job)
+
+
+# The operation, what the test must find, and a function with a piece of its source and what replaces that.
+MUTATIONS = [
+    (move, "mixed disks", arrival.is_switching, "return bool(", "return False and bool("),
+    (move, "mixed disks", engines.agent.ask_to_stop, "if SWITCHING in", "if False and SWITCHING in"),
+    (move, "a note is left", engines.agent.permitted, "newer or xml", "xml"),
+    (move, "a note is left", definition.settle_guest, " or new in places_in(live)", ""),
+    (rename, "disks|left behind", work.obstacle, "return max(", "return None and max("),
+    (import_, "is left behind", engines.settlers.creation.settle, "if not is_complete", "if False and not is_complete"),
+]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("mutation", MUTATIONS, ids=lambda one: one[2].__name__)
+def test_it_finds_a_mistake(monkeypatch, mutation):
+    operation, finding, function, piece, replacement = mutation
+    source, made = textwrap.dedent(inspect.getsource(function)), {}
+    assert source.count(piece) == 1, "the mutation no longer fits the source"
+    exec(source.replace(piece, replacement), function.__globals__, made)
+    monkeypatch.setattr(function, "__code__", made[function.__name__].__code__)
+    with pytest.raises(AssertionError, match=f"^.*({finding})"):
+        interrupt(operation, "copies", True)
