@@ -1,7 +1,7 @@
 ---
 # Rename web1 to www1 in the inventory, and then: ansible-playbook playbooks/vm/rename.yml -e vm=web1 -e new_name=www1
 #
-# If this is interrupted, the VM stays off. Run it again to finish.
+# If this is interrupted, run it again.
 - name: Compare the inventory with the manager's
   ansible.builtin.import_playbook: ../steps/inventory.yml
 

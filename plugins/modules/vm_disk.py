@@ -14,12 +14,11 @@ author: The cairn.hci authors (!UNKNOWN)
 description:
   - Moves each disk whose data is elsewhere. VMs that run keep running.
   - An old RBD image goes to the trash of its pool, a file or block device of a node is left alone.
-  - An interrupted move is continued or repeated. Until it is complete, the VM keeps its old disk.
+  - The nodes undo an interrupted move, or finish it if the guest has switched to the new disk.
   - Disks that a VM doesn't have yet are ignored, and so are VMs that don't exist.
   - Either pool may be one of the role C(pools). Snapshots then stay behind. With a local pool or a SAN, run it on the
     node of the VM.
-  - A disk that leaves Ceph while its VM runs keeps its cache mode until the VM migrates or is started again. The
-    module warns of that, because the node's cache can lose writes when the pool is full.
+  - A disk with a cache mode other than V(none) or V(directsync) only leaves Ceph while its VM is off.
 extends_documentation_fragment:
   - cairn.hci._attributes
   - cairn.hci._ceph

@@ -14,7 +14,7 @@ author: The cairn.hci authors (!UNKNOWN)
 description:
   - Shuts a VM down and renames it, together with its disks, snapshots and definition.
   - The VM stays off. The role C(cairn.hci.vm) starts it under its new name, with the settings of the inventory.
-  - If that is interrupted, the VM can't start until the module has run again.
+  - The nodes finish an interrupted renaming, or start the VM again if nothing had the new name yet.
 extends_documentation_fragment: [cairn.hci._attributes, cairn.hci._ceph, cairn.hci._ceph.vms, cairn.hci._libvirt]
 options:
   name: &name

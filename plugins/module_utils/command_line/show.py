@@ -29,6 +29,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.command_line.common impo
 from ansible_collections.cairn.hci.plugins.module_utils.health import pacemaker as rules
 from ansible_collections.cairn.hci.plugins.module_utils.health.etcd import etcd_problems
 from ansible_collections.cairn.hci.plugins.module_utils.health.pools import pool_cells, pool_problems, seen_pools
+from ansible_collections.cairn.hci.plugins.module_utils.health.work import work_problems
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import is_arriving
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import (
     binding,
@@ -37,6 +38,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
     unless_gone,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
+from ansible_collections.cairn.hci.plugins.module_utils.look.health import interrupted_work
 from ansible_collections.cairn.hci.plugins.module_utils.look.pacemaker import state
 from ansible_collections.cairn.hci.plugins.module_utils.look.pools import rooms
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claims
@@ -250,10 +252,11 @@ def etcd_health() -> Object:
 def status(_given: Namespace) -> Answer:
     """Show the cluster, and what needs somebody."""
     store, ask = ("Ceph", partial(ceph_health, CONNECT_SECONDS)) if has_ceph() else ("etcd", etcd_health)
-    picture = Picture(**{store: ask}, Tasks=tasks, Pools=rooms)
+    picture = Picture(**{store: ask}, Tasks=tasks, Pools=rooms, Work=interrupted_work)
     storage, doing = picture.answers.get(store, {"health": "unknown", "checks": []}), picture.answers.get("Tasks", [])
     vms, nodes, moving = picture.vms(), picture.nodes(), picture.ha.get("migrations", {})
     problems = [*picture.troubles(), *(f"Ceph: {one}" if has_ceph() else one for one in storage["checks"])]
+    problems += [one.text for one in work_problems(picture.answers.get("Work", [])) if one.fails]
     pools = seen_pools({os.uname().nodename: picture.answers.get("Pools", {})})
     problems += [one.text for one in pool_problems(pools)]
     running = sum(one["state"] in ("running", "paused", "migrating") for one in vms)

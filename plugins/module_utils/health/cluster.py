@@ -16,6 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.health import nodes, pac
 from ansible_collections.cairn.hci.plugins.module_utils.health.codes import CHECK, problem
 from ansible_collections.cairn.hci.plugins.module_utils.health.etcd import etcd_problems
 from ansible_collections.cairn.hci.plugins.module_utils.health.vms import stray_problems, vm_problems
+from ansible_collections.cairn.hci.plugins.module_utils.health.work import work_problems
 from ansible_collections.cairn.hci.plugins.module_utils.network.protection import MISSING, RULES
 from ansible_collections.cairn.hci.plugins.module_utils.problem import NOTICE, Problem
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
@@ -74,6 +75,7 @@ def judge(
     store = found["etcd"] if ceph is None else ceph
     if ceph is None:
         yield from etcd_problems(store, plan["absent"])
+    yield from work_problems(store.get("interrupted", ()))
     yield from differences(plan, ceph, domains, ha)
     yield from nodes.database_problems(name for name, node in plan["nodes"].items() if node["storage_ip"] in lost)
     yield from storage.backup_problems(store["backups"]["faults"] if backups else ())

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Iterator
-from contextlib import closing
+from contextlib import closing, suppress
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import report as libvirt_report
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.certificate import TlsCertificate
@@ -27,6 +27,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations import claims
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.report import ROOT, alive
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, read_current
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph, open_store
 
 
@@ -78,7 +79,15 @@ def volumes(_asked: Object) -> Object | None:
 
 def store_query() -> tuple[str, Callable[[Object], Object]]:
     """Return the name of this cluster's store in a result, and how to ask for its state."""
-    return ("ceph", query_ceph) if has_ceph() else ("etcd", query_etcd)
+    name, query = ("ceph", query_ceph) if has_ceph() else ("etcd", query_etcd)
+    return name, lambda asked: query(asked) | {"interrupted": interrupted_work()}
+
+
+def interrupted_work() -> list[Object]:
+    """Return the notes of interrupted work; none while the store is silent, which is a problem of its own."""
+    with suppress(StoreSilent), open_store(stamps.HURRY_SECONDS) as store:
+        return [note.shown() for note in claims.interrupted(store)] if store else []
+    return []
 
 
 def awaited(asked: Object) -> Object:

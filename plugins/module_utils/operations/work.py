@@ -104,6 +104,10 @@ class Note:
             return operation in NAMING.get(Job(self.job), (Operation.RENAME,))
         return operation not in URGENT and not (self.needs_person and operation in REPETITIONS[Job(self.job)])
 
+    def shown(self) -> Object:
+        """Return it for a report, without the details: a definition may have a password."""
+        return asdict(replace(self, details={}))
+
     def sentence(self) -> str:
         """Say what has happened, and what is to be done."""
         what = f"The {self.job} of {self.vm} was interrupted"

@@ -6,13 +6,17 @@
 from __future__ import annotations
 
 import threading
+import time
 from contextlib import suppress
 from dataclasses import asdict, replace
 
-from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import under_way
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import interrupted, under_way
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store, StoreSilent
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
 from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher, pause
+
+# Seconds between two looks for interrupted work, each of which reads the records of all VMs.
+NOTES_SECONDS = 5.0
 
 
 def claims(watcher: Watcher, bell: threading.Event) -> None:
@@ -22,16 +26,18 @@ def claims(watcher: Watcher, bell: threading.Event) -> None:
             with suppress(StoreSilent), open_store() as store:
                 if store:
                     follow(watcher, bell, store)
-            watcher.say(claims=[])
+            watcher.say(claims=[], interrupted=[])
         pause(bell, watcher.every if watcher.cluster else 3600)
 
 
 def follow(watcher: Watcher, bell: threading.Event, store: Store) -> None:
     """Look every second while somebody watches. That a claim was renewed is no news."""
-    told = None
+    told, due, notes = None, 0.0, []
     while watcher.cluster:
-        found = [asdict(replace(one, renewed=0.0)) for one in under_way(store)]
+        if time.monotonic() > due:
+            due, notes = time.monotonic() + NOTES_SECONDS, [note.shown() for note in interrupted(store)]
+        found = {"claims": [asdict(replace(one, renewed=0.0)) for one in under_way(store)], "interrupted": notes}
         if found != told:
-            watcher.say(claims=found)
+            watcher.say(**found)
         # New orders may mean that another node has spoken meanwhile.
         told = None if pause(bell, 1 if watcher.every < 10 else watcher.every) else found

@@ -27,6 +27,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.health.pools import (
     seen_pools,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.health.vms import domain_problems
+from ansible_collections.cairn.hci.plugins.module_utils.health.work import work_problems
 from ansible_collections.cairn.hci.plugins.module_utils.node.causes import merged
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import SERVICE, resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.progress import progress_line
@@ -236,6 +237,7 @@ def status(
         *cause_headline(nodes),
         *(etcd_headline(etcd) if etcd else headline(ceph)),
         *ha_headline(ha),
+        *(one.text for one in work_problems((etcd or known).get("interrupted", ()))),
         *node_headline(nodes),
         *table(("NODE", "STATE", "CPUS", "MEMORY", *titles, "VMS"), node_rows),
         *sleep_table(ha),

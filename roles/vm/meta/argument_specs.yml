@@ -146,7 +146,9 @@ argument_specs:
           cache:
             type: str
             choices: [none, writeback, writethrough, directsync, unsafe]
-            description: The QEMU cache mode. In Ceph, the default is C(writeback), which is safe there. Other pools allow only C(none) and C(directsync).
+            description:
+              - The QEMU cache mode. Pools outside Ceph allow only C(none) and C(directsync).
+              - The default for a new disk is C(none) in a cluster with such pools, and otherwise C(writeback), which is safe in Ceph.
           discard:
             type: bool
             default: true

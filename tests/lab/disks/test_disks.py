@@ -72,7 +72,7 @@ def test_a_killed_rollback_keeps_the_vm_off_until_another_run_finishes_it(pair, 
     for node in site.hosts:
         cluster.on(node, "systemctl stop cairn-kill")
     assert status, "the rollback was not interrupted"
-    site.refuse("is being rolled back or renamed", "site")
+    site.refuse(f"The rollback of {VM} was interrupted", "vm/power", vms=VM, power="running")
     site.succeed("vm/rollback", vm=VM, snapshot=SNAPSHOT)
     site.succeed("vm/remove_snapshot", vm=VM, snapshot=SNAPSHOT)
     pair.expect_one_moment(*moment)

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import declares_ceph
 
 from cairn.server.cluster.news.ceph import Ceph
@@ -31,6 +32,7 @@ class Known:
     registry: Mapping[str, Definition] = field(default_factory=dict)  # how VMs start next time
     refusal: str = ""  # why there is no inventory
     claims: Sequence[Entry] = ()  # on VMs, the oldest first
+    interrupted: Sequence[Object] = ()  # the notes of work on VMs that nobody is doing
     saved: Archive = field(default_factory=Archive)
     routers: dict[str, str] | None = None  # of isolated networks, with their nodes; None if OVN does not answer
     images: Mapping[str, tuple[int, int | None]] = field(default_factory=dict)  # pool/name -> size and bytes used

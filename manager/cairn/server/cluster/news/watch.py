@@ -146,7 +146,7 @@ class Watch:
         best = max(there, key=lambda one: (one.pacemaker, one.name == self.speaker), default=None)
         if best is None:
             self.speaker = ""
-            self.know(pacemaker=None, ceph=None, etcd=None, routers=None, claims=())
+            self.know(pacemaker=None, ceph=None, etcd=None, routers=None, claims=(), interrupted=())
         elif best.name != self.speaker:
             self.speaker = best.name
             self.order()
@@ -162,6 +162,8 @@ class Watch:
             self.know(fencings=news["fencings"])
         if "routers" in news:
             self.know(routers=news["routers"])
+        if "interrupted" in news:
+            self.know(interrupted=news["interrupted"])
         if "claims" in news:
             self.learn_claims([Entry(**one) for one in news["claims"]])
         if "images" in news:

@@ -8,6 +8,7 @@ from itertools import chain
 from ansible_collections.cairn.hci.plugins.module_utils.health import ceph, etcd, nodes, pacemaker, pools, vms
 from ansible_collections.cairn.hci.plugins.module_utils.health.backups import backup_faults
 from ansible_collections.cairn.hci.plugins.module_utils.health.codes import problem
+from ansible_collections.cairn.hci.plugins.module_utils.health.work import work_problems
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves, sleep
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import BMC
 from ansible_collections.cairn.hci.plugins.module_utils.problem import ERROR, PAST, WARNING
@@ -46,6 +47,7 @@ def _cluster(known: Known, state: State) -> Iterator[Found]:
     """Yield what concerns everything."""
     if known.refusal:
         yield problem("inventory", known.refusal)
+    yield from (one for one in work_problems(known.interrupted) if one.fails)
     answering, seen = any(machine.answers for machine in known.machines.values()), known.pacemaker
     if seen:
         yield from pacemaker.quorum_problems({"quorum": state.quorum})

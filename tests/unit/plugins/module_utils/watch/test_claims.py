@@ -11,7 +11,9 @@ from tests.unit.store import Cluster
 
 def test_only_news_are_told(monkeypatch):
     cluster, told = Cluster(monkeypatch), []
-    watcher = SimpleNamespace(cluster=True, every=3, say=lambda claims: told.append([one["vms"] for one in claims]))
+    watcher = SimpleNamespace(
+        cluster=True, every=3, say=lambda claims, interrupted: told.append([one["vms"] for one in claims])
+    )
     steps = [
         lambda: cluster.other("a", {"web1": "backup"}),
         lambda: cluster.other("b", {"db1": "snapshot"}, alive=False),
