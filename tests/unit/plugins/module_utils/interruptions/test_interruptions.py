@@ -15,8 +15,9 @@ from functools import cache
 from random import Random
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.agent import settlers
+from ansible_collections.cairn.hci.plugins.module_utils.agent import settle, settlers
 from ansible_collections.cairn.hci.plugins.module_utils.backup.job import VmBackup
+from ansible_collections.cairn.hci.plugins.module_utils.health.work import work_problems
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import arrival
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claims, work
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import on_behalf_of
@@ -24,6 +25,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import 
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import DEFINITION, HELD, RECORD, TRASHED, UNFINISHED
 from ansible_collections.cairn.hci.plugins.module_utils.pools.places import place_of
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import PoolSilent
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, converge
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder
@@ -312,6 +314,76 @@ def test_all_points(operation, state, record_property):
     points, histories = interrupt(operation, *state)
     record_property("points", points)
     assert histories == points * len(FOLLOWERS)
+
+
+@pytest.mark.parametrize("operation", [move, rollback, rename, snapshot, clone, backup, restore])
+def test_a_failover_while_it_goes_on(operation):
+    """The VM's node is lost before each write, and the operation runs on another one."""
+    before = new_world("copies", True, operation)
+    Here.world = before.copy()
+    for point in range(len(run(operation)[0].writes)):
+        world = Here.world = before.copy()
+        world.instead = failover
+        run(operation, point)
+        examine(world)
+
+
+def half(operation, last_write):
+    """Return a world in which an operation has ended after a write."""
+    before = new_world("copies", True, operation)
+    Here.world = before.copy()
+    point = next(number for number, text in enumerate(run(operation)[0].writes) if text.startswith(last_write))
+    Here.world = before
+    run(operation, point + 1)
+    return before
+
+
+def problems():
+    return [(one.level, one.text) for one in work_problems(note.shown() for note in claims.interrupted(MemoryStore()))]
+
+
+@pytest.mark.parametrize("other", [start, rename, clone, backup, snapshot, move, removal])
+def test_a_half_rollback_is_named_and_refuses_others(other):
+    half(rollback, "roll back")
+    timer()
+    ((level, text),) = problems()
+    assert (level, text.endswith("it can't start; repeat the rollback.")) == ("error", True)
+    process, error = run(other)
+    assert (error, set(process.writes) - {"store cairn.stamps"}) == (text, set())
+
+
+def test_a_guest_goes_on_by_itself_on_the_disk_that_it_has_switched_to():
+    world = half(move, "switch the disk")
+    assert [level for level, _text in problems()] == ["warning"]
+    timer()
+    (guest,) = world.guests.values()
+    assert (guest.paused, volumes_in(guest.text)[0], problems()) == (False, "b/web1.disk0", [])
+    assert volumes_in(registry.read(MemoryStore())[0]["web1"]) == volumes_in(guest.text)
+
+
+def test_what_can_not_be_settled_says_why_and_can_be_forgotten(monkeypatch):
+    def silent(*_given):
+        raise PoolSilent("a does not answer.")
+
+    world = half(import_, "create")
+    monkeypatch.setattr(engines.MemoryPool, "remove", silent)
+    timer()
+    text = "The import of web7 was interrupted, and can't be finished or undone yet: a does not answer."
+    assert (problems(), run(import_)[1]) == ([("error", text)], text)
+    with world.process("a person"):
+        settle.forget(MemoryStore(), "web7")
+        with pytest.raises(ResourceError, match="web7 has no interrupted work"):
+            settle.forget(MemoryStore(), "web7")
+
+
+def test_the_timer_leaves_work_alone_that_goes_on():
+    before = new_world("copies", True, move)
+    Here.world = before.copy()
+    writes = run(move)[0].writes
+    for point in range(len(writes)):
+        Here.world = before.copy()
+        Here.world.instead = timer
+        assert run(move, point)[0].writes == writes
 
 
 def test_each_job_and_each_operation_is_tried():

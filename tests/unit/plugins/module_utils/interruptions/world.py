@@ -62,6 +62,8 @@ class World:
         # The guest's last acknowledged write, and the older ones to which a person has asked to return.
         self.acknowledged, self.asked = 1, []
         self.processes, self.history = [], []
+        # What happens instead of the end of a process.
+        self.instead = None
 
     def copy(self):
         return pickle.loads(pickle.dumps(self))
@@ -97,6 +99,9 @@ class World:
         self.let_guests_write()
         if self.processes:
             self.processes[-1].writes_left -= 1
+            if self.processes[-1].writes_left < 0 and self.instead:
+                self.processes[-1].writes_left = float("inf")
+                self.instead()
             self.alive()
             self.processes[-1].writes.append(what)
             self.history.append(f"{'  ' * len(self.processes)}{what}")
