@@ -9,7 +9,7 @@ from collections.abc import Callable
 from contextlib import closing
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup import job as backup
-from ansible_collections.cairn.hci.plugins.module_utils.command_line.common import members
+from ansible_collections.cairn.hci.plugins.module_utils.node.members import members
 from ansible_collections.cairn.hci.plugins.module_utils.operations.work import Job, Note
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import removal
 from ansible_collections.cairn.hci.plugins.module_utils.pools import creation, disposal

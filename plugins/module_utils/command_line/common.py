@@ -8,32 +8,20 @@ Private to the collection. It runs on the nodes without Ansible.
 
 from __future__ import annotations
 
-import json
 import os
 from collections.abc import Iterable
 from contextlib import closing
 from dataclasses import dataclass, field
-from pathlib import Path
 
+from ansible_collections.cairn.hci.plugins.module_utils.node.members import members
 from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
-from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInstalled, Object, Resource, converge
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, converge
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import options_here
 from ansible_collections.cairn.hci.plugins.module_utils.units import aligned
 
-# Written by the role libvirt.
-SETTINGS = Path("/usr/local/lib/cairn/command.json")
 TIMEOUT_SECONDS = 15
 # The code of an error that has changed nothing.
 REFUSED = "refused"
-
-
-@dataclass(frozen=True)
-class Members:
-    """The names of the nodes, of those with a monitor, and of the storage VMs with their nodes."""
-
-    nodes: list[str]
-    monitors: list[str]
-    storage_vms: dict[str, str]
 
 
 @dataclass
@@ -43,15 +31,6 @@ class Answer:
     data: object
     lines: list[str]
     problems: list[Problem] = field(default_factory=list)
-
-
-def members() -> Members:
-    """Return what site.yml has noted on this node."""
-    try:
-        found = json.loads(SETTINGS.read_bytes())
-    except FileNotFoundError as error:
-        raise NotInstalled("This node is not in a cluster yet; run site.yml first.") from error
-    return Members(found["nodes"], found["monitors"], found["storage_vms"])
 
 
 def user_name() -> str:

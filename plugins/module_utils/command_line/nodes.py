@@ -20,13 +20,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.command_line.common impo
     TIMEOUT_SECONDS,
     Answer,
     apply,
-    members,
     options,
     user_name,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.command_line.show import domains_of
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.call import Waiter
 from ansible_collections.cairn.hci.plugins.module_utils.node import lock
+from ansible_collections.cairn.hci.plugins.module_utils.node.members import members
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli

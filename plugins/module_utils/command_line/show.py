@@ -23,7 +23,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.command_line.ceph import
 from ansible_collections.cairn.hci.plugins.module_utils.command_line.common import (
     REFUSED,
     Answer,
-    members,
     table,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.health import pacemaker as rules
@@ -41,6 +40,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Gue
 from ansible_collections.cairn.hci.plugins.module_utils.look.health import interrupted_work
 from ansible_collections.cairn.hci.plugins.module_utils.look.pacemaker import state
 from ansible_collections.cairn.hci.plugins.module_utils.look.pools import rooms
+from ansible_collections.cairn.hci.plugins.module_utils.node.members import members
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claims
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, progress, sleep
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, warn

@@ -57,9 +57,9 @@ REPETITIONS = {
     Job.ROLLBACK: (Operation.STOP, Operation.ROLLBACK, Operation.RESTORE),
     Job.RESTORE: (Operation.STOP, Operation.RESTORE),
 }
-# What waits even for a note that holds nothing else back, because it would change a name that the note has.
+# What waits even for a note that holds nothing else back, because it uses or changes names that the note has.
 NAMING = {
-    Job.MOVE: (Operation.RENAME, Operation.MOVE, Operation.RESTORE),
+    Job.MOVE: (Operation.RENAME, Operation.MOVE, Operation.RESTORE, Operation.ROLLBACK, Operation.CLONE),
     Job.SNAPSHOT: (Operation.RENAME, Operation.MOVE),
 }
 

@@ -92,9 +92,11 @@ def decide(finder: VmFinder, vm: FoundVm, note: work.Note) -> None:
 
 def settle(finder: VmFinder, note: work.Note) -> None:
     """Finish a move that was decided or whose guest has the new volume, and undo any other."""
-    if note.hold != work.Hold.NOTHING:
-        note = work.advance(finder.store, note, work.Hold.NOTHING, decided=settle_guest(finder, note))
     storage, old, new = finder.storage, note.details["old"], note.details["new"]
+    if note.hold != work.Hold.NOTHING:
+        if (is_moved := settle_guest(finder, note)) and not old.startswith("/") and keeps_snapshots(storage, old, new):
+            correct_records(storage, note.details["first"], old, new)
+        note = work.advance(finder.store, note, work.Hold.NOTHING, decided=is_moved)
     require_node(storage, note, [path for path in (old, new) if not path.startswith("/")])
     if not note.details["decided"]:
         # Somebody may have resumed the guest on it with virsh.
@@ -102,7 +104,6 @@ def settle(finder: VmFinder, note: work.Note) -> None:
             to_trash(storage, new)
         discard(storage, new)
     elif not old.startswith("/"):
-        correct_records(storage, note.details["first"], old, new)
         to_trash(storage, old)
 
 

@@ -16,6 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils import basics, etcd
 from ansible_collections.cairn.hci.plugins.module_utils.agent import settle, settlers
 from ansible_collections.cairn.hci.plugins.module_utils.agent import vm as agent
 from ansible_collections.cairn.hci.plugins.module_utils.backup import job
+from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import to_point
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claims, stamps, work
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, outcome
@@ -385,8 +386,8 @@ class Repository:
     def __init__(self, *_settings, **_options):
         pass
 
-    def points(self, vm=None):
-        return [one["point"] for one in Here.world.backups if vm in (None, one["point"]["vm"])]
+    def by_name(self):
+        return {"web1": [one["snapshot"] for one in Here.world.backups]}
 
     def manifest(self, point):
         return json.loads(Here.world.backups[int(point, 16)]["files"]["manifest.json"])
@@ -400,9 +401,10 @@ def save(_restic, content, _parent, _report):
     held = {one["folder"]: world.disk(one["image"]).snapshots[manifest["snapshot"]][1] for one in manifest["disks"]}
     world.write("save the backup")
     world.require(len(set(held.values())) == 1, "a backup has mixed disks")
-    point = {key: manifest[key] for key in ("vm", "at", "number")} | {"id": f"{len(world.backups):08x}"}
-    world.backups.append({"point": point, "files": content.files, "held": held})
-    return point
+    tags = ["vm", *(f"{key}={manifest[key]}" for key in ("number", "identity"))]
+    snapshot = {"short_id": f"{len(world.backups):08x}", "time": manifest["at"], "hostname": "web1", "tags": tags}
+    world.backups.append({"snapshot": snapshot, "files": content.files, "held": held})
+    return to_point(snapshot)
 
 
 def fetched(url, _chunks):

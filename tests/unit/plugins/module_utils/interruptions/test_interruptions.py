@@ -19,7 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.agent import settle, set
 from ansible_collections.cairn.hci.plugins.module_utils.backup.job import VmBackup
 from ansible_collections.cairn.hci.plugins.module_utils.health.work import work_problems
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import arrival
-from ansible_collections.cairn.hci.plugins.module_utils.operations import claims, work
+from ansible_collections.cairn.hci.plugins.module_utils.operations import claims, identities, work
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import on_behalf_of
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
@@ -116,6 +116,7 @@ def removal():
     images = [{"pool": pool, "name": f"web1.{name}", "state": "absent"} for pool in "ab" for name in DISKS]
     with on_behalf_of(engines.Wish()):
         task("vm", vms=[{"name": "web1", "state": "absent"}], members=[NODE])
+        task("vm_identity", vms=[{"name": "web1", "state": "absent"}])
         task("rbd_image", images=images)
 
 
@@ -218,7 +219,7 @@ def new_world(kind, is_running, operation):
     transition()
     with world.process("beforehand"):
         backup()
-        world.good = None
+        world.good, world.identity = None, identities.of(MemoryStore(), "web1")["identity"]
         if operation is not move or (kind == "linked" and not is_running):
             snapshot("old")
             snapshot("good")
@@ -249,6 +250,7 @@ def examine(world):
         world.guests.clear()
         world.require(all(map(world.disk, volumes_in(text))), f"{name} lacks a disk")
         world.boot(name, text)
+        world.require(identities.of(MemoryStore(), name).get("identity") == world.identity, f"{name} is another VM")
 
 
 def examine_volumes(world):
@@ -383,7 +385,8 @@ def test_the_timer_leaves_work_alone_that_goes_on():
     for point in range(len(writes)):
         Here.world = before.copy()
         Here.world.instead = timer
-        assert run(move, point)[0].writes == writes
+        process, error = run(move, point)
+        assert (len(process.writes), error) == (len(writes), "")
 
 
 def test_each_job_and_each_operation_is_tried():

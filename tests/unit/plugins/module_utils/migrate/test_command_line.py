@@ -20,7 +20,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.command_line import comm
 from ansible_collections.cairn.hci.plugins.module_utils.command_line.ceph import down_osds
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import CONNECTION as LIBVIRT
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import call
-from ansible_collections.cairn.hci.plugins.module_utils.node import lock
+from ansible_collections.cairn.hci.plugins.module_utils.node import lock, members
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claims
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
@@ -50,7 +50,7 @@ def cairn(living, monkeypatch, tmp_path, capsys):
 
     run.store, run.noout = Cluster(monkeypatch), []
     (tmp_path / "command.json").write_text(json.dumps(MEMBERS))
-    monkeypatch.setattr(common, "SETTINGS", tmp_path / "command.json")
+    monkeypatch.setattr(members, "SETTINGS", tmp_path / "command.json")
     monkeypatch.setattr(cli, "SETTINGS", str(tmp_path))
     monkeypatch.setattr(main, "LISTENERS", resource.LISTENERS)
     monkeypatch.setattr(os, "geteuid", lambda: 0)
