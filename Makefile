@@ -59,6 +59,9 @@ demo: venv ## create the lab, install a cluster on it and start some VMs; STORAG
 	$(PLAYBOOK) playbooks/site.yml $(if $(filter qemu,$(LAB_DRIVER)),-e vm_cpu_model=host-model)
 	@echo 'Next steps: docs/handbook/$(if $(filter ceph,$(STORAGE)),first-evening.md,setup/mirrored.md)'
 
+examples: quick ## run the example of each module for users on that cluster, and leave it as it was
+	INVENTORY=$(INVENTORY) $(QUICK) $(PYTEST) -v tests/examples
+
 lab: venv ## create only the lab: three stock Debian nodes and a guest image
 	$(MAKE) -j2 nodes guest-image
 

@@ -65,7 +65,6 @@ filter:
   - balance_table
   - benchmark_table
   - cib_elements
-  - clone_problem
   - declared_usage
   - foreign_machine
   - import_cds
@@ -79,6 +78,7 @@ filter:
   - launcher
   - outdated_library
   - password_files
+  - removal_problem
   - restored_variables
   - service_elements
   - shutdown_timeout

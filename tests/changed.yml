@@ -148,6 +148,7 @@ first:
   - {what: the tools and Ansible's settings, run: [test-wide], paths: ["requirements{.txt,-dev.*}", ansible.cfg]}
   - {what: the releases, run: [last-release], paths: [tests/releases.yml, tests/unit/last_release.py]}
   - {what: the simulated cluster, run: [console], paths: [tests/console, tests/unit/manager/demo]}
+  - {what: the examples of modules, run: [units], paths: [tests/examples]}
   - {what: the installed command, run: [command], paths: [tests/command]}
   - {what: the simulated vCenter, run: [vcenter], paths: [tests/vcenter]}
   - {what: tests against real servers, run: [test-servers], paths: [tests/servers]}

@@ -8,7 +8,7 @@ from __future__ import annotations
 import time
 
 from ansible.utils.display import Display
-from ansible_collections.cairn.hci.plugins.module_utils.backup.request import line_of
+from ansible_collections.cairn.hci.plugins.module_utils.backup.request import line_of, unfinished
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.actions.polling import PollingAction
 
@@ -30,13 +30,14 @@ class ActionModule(PollingAction):
         shown: dict[str, tuple[str, int]] = {}
         while "backups" in answer and patience and not self._task.check_mode:
             self.show(answer["backups"], shown)
-            if not any(one["state"] in {"waiting", "running"} for one in answer["backups"].values()):
+            if not (names := unfinished(answer["backups"])):
                 break
             if time.monotonic() - start > patience:
                 late = f"The backups are not done after {patience:g} s, and continue; see 'journalctl -u cairn-backup'."
                 return result | answer | {"failed": True, "msg": late}
             time.sleep(LOOK)
-            answer = self.look(task_vars, otherwise=answer, requested=True)
+            before, answer = answer["backups"], self.look(task_vars, otherwise=answer, name=names, requested=True)
+            answer |= {"backups": before | answer["backups"]} if "backups" in answer else {}
         failed = [line_of(name, one) for name, one in answer.get("backups", {}).items() if one["state"] == "failed"]
         changed = {"changed": True} if "backups" in answer else {}
         return result | answer | changed | ({"failed": True, "msg": "\n".join(failed)} if failed and patience else {})

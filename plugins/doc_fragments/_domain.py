@@ -404,7 +404,8 @@ STORAGE = r"""
     default: libvirt
   ceph_secret_uuid:
     description:
-      - UUID of the libvirt secret with the key of that client. By default, RBD images are opened without a key.
+      - UUID of the libvirt secret with the key of that client.
+      - By default, a new disk gets the secret that the node has for that client, and an existing one keeps its own.
     type: str
   domain_type:
     description:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 import re
 import shlex
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import partial
 from typing import Any
 
@@ -127,8 +127,13 @@ def inventory_lines(hosts: Mapping[str, Mapping[str, Any]], group: str = "vms") 
     return str(yaml.dump(plain, Dumper=Dumper, sort_keys=False, allow_unicode=True, width=150)).rstrip()
 
 
-def clone_problem(images: Iterable[Mapping[str, Any]]) -> str:
+def removal_problem(images: Sequence[Mapping[str, Any]]) -> str:
     """Return why the VMs with these images can't be removed; empty if they can."""
+    if restored := sorted({str(image["name"]).rpartition(".")[0] for image in images if image.get("fetching")}):
+        return (
+            f"{', '.join(restored)} can't be removed with its disks while they are still being copied from a backup; "
+            "wait until that is done, or keep the disks and move them to the trash later."
+        )
     clones = {
         clone: str(image["name"]).rpartition(".")[0]
         for image in images
@@ -155,7 +160,7 @@ class FilterModule:
     def filters(self) -> dict[str, Callable[..., Any]]:
         """Return the filters by name."""
         return {
-            "clone_problem": clone_problem,
+            "removal_problem": removal_problem,
             "inventory_lines": inventory_lines,
             "proxy_command": proxy_command,
             "restored_variables": restored_variables,

@@ -74,7 +74,7 @@ seealso:
 EXAMPLES = r"""
 - name: Create a client that can only access the images of one pool
   cairn.hci.ceph_key:
-    name: client.libvirt
+    name: client.archive
     caps: {mon: profile rbd, osd: profile rbd pool=vms, mgr: profile rbd pool=vms}
 
 - name: Create a key with its keyring, and remove another key

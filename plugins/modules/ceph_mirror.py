@@ -60,7 +60,7 @@ EXAMPLES = r"""
     site: east
     peer: west
     monitors: [10.20.0.11, 10.20.0.12]
-    secret: "{{ mirror_secret }}"
+    secret: "{{ vault_mirror_secret }}"
 """
 
 RETURN = r"""

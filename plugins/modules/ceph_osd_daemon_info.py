@@ -27,9 +27,9 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Find the disks of osd.3
+- name: Find the disks of osd.0, if this node has it
   cairn.hci.ceph_osd_daemon_info:
-    id: 3
+    id: 0
 """
 
 RETURN = r"""

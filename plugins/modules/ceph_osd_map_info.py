@@ -26,9 +26,9 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Check whether osd.3 and osd.4 can be removed together
+- name: Check whether osd.1 and osd.2 can be removed together
   cairn.hci.ceph_osd_map_info:
-    id: [3, 4]
+    id: [1, 2]
 """
 
 RETURN = r"""

@@ -41,7 +41,7 @@ seealso:
 EXAMPLES = r"""
 - name: Wait until the data of an OSD has moved to others
   cairn.hci.ceph_settle:
-    empty: [3]
+    empty: [2]
     wait: 36000
 """
 

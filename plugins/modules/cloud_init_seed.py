@@ -91,7 +91,7 @@ EXAMPLES = r"""
     pool: vms
     user_data:
       hostname: web1
-      users: [{name: admin, ssh_authorized_keys: ["{{ lookup('file', '~/.ssh/id_ed25519.pub') }}"]}]
+      users: [{name: admin, ssh_authorized_keys: [ssh-ed25519 AAAAC3Nz... admin@laptop]}]
     network_config:
       version: 2
       ethernets: {lan: {match: {macaddress: "52:54:00:f6:49:df"}, addresses: [192.0.2.21/24]}}

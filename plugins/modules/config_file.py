@@ -75,11 +75,11 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Write the configuration and the private key of libvirtd
+- name: Write the configuration and the password of a program
   cairn.hci.config_file:
     files:
-      - {path: /etc/libvirt/libvirtd.conf, content: "{{ libvirtd_conf }}"}
-      - {path: /etc/pki/libvirt/private/serverkey.pem, secret: "{{ key }}"}
+      - {path: /etc/inventory-agent/agent.conf, content: "server = cmdb.example.com\n"}
+      - {path: /etc/inventory-agent/password, secret: "{{ vault_agent_password }}"}
 """
 
 RETURN = r"""

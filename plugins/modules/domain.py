@@ -33,37 +33,37 @@ seealso:
 """
 
 EXAMPLES = r"""
+- name: Create two empty disks; with clone_of, they would have a system
+  cairn.hci.rbd_image:
+    images:
+      - {name: demo1.root, size: 1GiB}
+      - {name: demo2.root, size: 1GiB}
+
 - name: Create and start two domains
   cairn.hci.domain:
-    ceph_secret_uuid: "{{ ceph_secret_uuid }}"
     domains:
-      - name: web1
+      - name: demo1
         vcpus: 2
-        memory: 2GiB
-        disks: [{name: root, pool: vms, image: web1.root}]
-        nics: [{name: lan, bridge: lan, vlan: 20}]
-        cloud_init: {pool: vms, image: web1.seed}
-        power: running
-      - name: db1
-        memory: 8GiB
-        firmware: uefi
-        disks:
-          - {name: root, pool: vms, image: db1.root}
-          - {name: data, pool: vms, image: db1.data, iops: 2000, bandwidth: 200MiB}
+        memory: 512MiB
+        disks: [{name: root, pool: vms, image: demo1.root}]
         nics: [{name: lan, bridge: lan}]
         power: running
+      - name: demo2
+        memory: 512MiB
+        disks: [{name: root, pool: vms, image: demo2.root, iops: 2000, bandwidth: 200MiB}]
+        power: running
 
-- name: Change the CPU model, which requires a restart
+- name: Change the CPU model, which takes effect at the next start
   cairn.hci.domain:
-    name: db1
-    cpu_model: EPYC-Milan
-    restart: allowed
+    name: demo1
+    cpu_model: Nehalem
 
-- name: Shut down a domain and remove it from the node
+- name: Remove a domain, and power it off unless it shuts down within ten seconds
   cairn.hci.domain:
-    name: web1
+    name: demo2
     state: absent
-    shutdown_timeout: 60
+    shutdown_timeout: 10
+    force_after: true
 """
 
 RETURN = r"""

@@ -46,11 +46,11 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Store the key that guests need to access their disks
+- name: Store the key with which guests open their disks as client.archive
   cairn.hci.libvirt_secret:
     uuid: 5fd3ee1c-3d2c-5d3c-a3a5-3f2a2b7d5a51
-    usage: client.libvirt
-    value: "{{ key }}"
+    usage: client.archive
+    value: "{{ vault_archive_key }}"
 """
 
 RETURN = r"""

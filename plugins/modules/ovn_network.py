@@ -27,6 +27,10 @@ options:
 """
 
 EXAMPLES = r"""
+- name: Get the state of all nodes, and the plan
+  ansible.builtin.include_role:
+    name: cairn.hci.preflight
+
 - name: Configure the isolated networks
   cairn.hci.ovn_network:
     plan: "{{ cairn_plan.ovn }}"

@@ -159,7 +159,7 @@ EXAMPLES = r"""
   cairn.hci.rbd_image:
     name: base.debian-13
     source: /var/tmp/debian-13-generic-amd64.qcow2
-    checksum: "sha512:{{ debian_13_sha512 }}"
+    checksum: sha256:5da221d8f7434ee86145e78a2c60ca45eb4ef8296535e04f6f333193225792aa
     protected: [base]
 
 - name: Create the disks of two VMs

@@ -32,11 +32,16 @@ options:
 """
 
 EXAMPLES = r"""
+- name: Get the state of all nodes, and the plan
+  ansible.builtin.include_role:
+    name: cairn.hci.preflight
+
 - name: Find out whether web1 reaches the database
   cairn.hci.trace:
     from: web1
     to: db1
     port: 5432
+  run_once: true
 """
 
 RETURN = r"""

@@ -41,12 +41,28 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Create two web servers on different nodes
+- name: Create two empty disks; with clone_of, they would have a system
+  cairn.hci.rbd_image:
+    images:
+      - {name: demo1.root, size: 1GiB}
+      - {name: demo2.root, size: 1GiB}
+
+- name: Create and start two VMs on different nodes
   cairn.hci.vm:
-    members: [node1, node2, node3]
+    members: "{{ groups['nodes'] }}"
     vms:
-      - {name: web1, memory: 2GiB, power: running, apart: [web], disks: [{name: root, pool: vms, image: web1.root}]}
-      - {name: web2, memory: 2GiB, power: running, apart: [web], disks: [{name: root, pool: vms, image: web2.root}]}
+      - name: demo1
+        memory: 512MiB
+        disks: [{name: root, pool: vms, image: demo1.root}]
+        nics: [{name: lan, bridge: lan}]
+        apart: [demo]
+        power: running
+      - name: demo2
+        memory: 512MiB
+        disks: [{name: root, pool: vms, image: demo2.root}]
+        nics: [{name: lan, bridge: lan}]
+        apart: [demo]
+        power: running
 """
 
 RETURN = r"""

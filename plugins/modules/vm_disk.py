@@ -71,9 +71,8 @@ options:
     type: str
     default: libvirt
   ceph_secret_uuid:
-    description: The UUID of libvirt's secret with the key of O(ceph_user).
+    description: The UUID of libvirt's secret with the key of O(ceph_user). By default, the one that the node has.
     type: str
-    required: true
 requirements:
   - python3-libvirt (on the node)
   - python3-rbd (on the node)
@@ -88,7 +87,6 @@ EXAMPLES = r"""
     name: db1
     disks: [{name: disk0, pool: fast, image: db1.disk0}]
     nodes: "{{ groups['nodes'] }}"
-    ceph_secret_uuid: "{{ cairn_plan.secret_uuid }}"
 """
 
 RETURN = r"""
@@ -123,7 +121,7 @@ COMMON = {
     "pool": {"type": "str", "default": "vms"},
     "nodes": {"type": "list", "elements": "str", "required": True},
     "ceph_user": {"type": "str", "default": "libvirt"},
-    "ceph_secret_uuid": {"type": "str", "required": True, "no_log": False},
+    "ceph_secret_uuid": {"type": "str", "no_log": False},
 }
 ENTRY = managing(DiskPlaces, OPTIONS, CONNECTION | COMMON)
 

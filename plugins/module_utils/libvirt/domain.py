@@ -24,6 +24,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import Capabilities, Normaliser, new_uuid
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.plan import plan
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.running import Domain
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.secret import guests_key
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUTDOWN_TIMEOUT
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import domain_xml, edit
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import PartOfVms
@@ -85,6 +86,13 @@ class Domains(PartOfVms, LibvirtResource):
             capabilities, version = self.connection.getCapabilities(), self.connection.getLibVersion()
         cpuinfo = Path("/proc/cpuinfo").read_text(encoding="utf-8")
         return capabilities_of(capabilities, version, self.params.get("domain_type", "auto"), cpuinfo)
+
+    @cached_property
+    def key_in_ceph(self) -> Object:
+        """How new RBD disks are opened if the task doesn't say."""
+        if self.connection is None or self.params.get("ceph_secret_uuid"):
+            return {}
+        return guests_key(self.connection, self.params.get("ceph_user", "libvirt"))
 
     def vm_of(self, item: Object) -> str | None:
         """Each domain is a VM."""
@@ -198,7 +206,9 @@ class Domains(PartOfVms, LibvirtResource):
         host = self.host if current is None or vlan or machine or kind else None
         if current is None and not wanted.get("uuid"):
             wanted = wanted | {"uuid": new_uuid(wanted["name"], self.uuids)}
-        return Normaliser(wanted, current, host, self.params | {"pools": self.capabilities}).options()
+        return Normaliser(
+            wanted, current, host, self.params | {"pools": self.capabilities, "key": self.key_in_ceph}
+        ).options()
 
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:
         """See `libvirt.plan`. Editing a copy of the XML raises an error for changes that the domain doesn't support."""

@@ -15,7 +15,9 @@ from collections.abc import Callable, Container, Iterable
 from dataclasses import dataclass
 from functools import lru_cache
 from ipaddress import ip_address
+from itertools import zip_longest
 from string import ascii_lowercase
+from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import hardware, vlans
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.address_space import default_maximum, lacking_bits
@@ -356,18 +358,21 @@ class Normaliser:
 
     def storage(self, wanted: Object) -> Object:
         """Disks, CDs, the cloud-init seed and the firmware's variables."""
+        now = self.current or {}
         found: Object = {
-            field: self.source(given(**wanted[field]), field) for field in ("cloud_init", "nvram") if wanted.get(field)
+            field: self.source(given(**wanted[field]), now.get(field) or {}, field)
+            for field in ("cloud_init", "nvram")
+            if wanted.get(field)
         }
         if "cdroms" in wanted:
             # A drive that is no longer needed is emptied.
-            spare = len((self.current or {}).get("cdroms", [])) - len(wanted["cdroms"])
-            found["cdroms"] = [self.source(given(**item), "cdroms") for item in [*wanted["cdroms"], *[{}] * spare]]
+            drives = zip_longest(wanted["cdroms"], now.get("cdroms", []), fillvalue=dict[str, Any]())
+            found["cdroms"] = [self.source(given(**item), drive, "cdroms") for item, drive in drives]
         if "disks" in wanted:
             found["disks"] = self.disks([given(**item) for item in wanted["disks"]])
         return found
 
-    def source(self, item: Object, what: str) -> Object:
+    def source(self, item: Object, now: Object, what: str) -> Object:
         """Where the data is: an image with its pool, a file or a block device."""
         kinds = [kind for kind in ("image", "file", "device") if item.get(kind)]
         if not kinds and what in {"cloud_init", "nvram", "cdroms"}:
@@ -385,6 +390,9 @@ class Normaliser:
                 raise self.fail(f"{where}, which only has disks; use a pool in Ceph, or without Ceph the pool vms.")
             return found | {"place": place_of(can, f"{found['pool']}/{found['image']}")}
         key = item if item.get("ceph_secret_uuid") else self.common
+        if not key.get("ceph_secret_uuid"):
+            # A device that is in Ceph already keeps its key, or does without.
+            key = now if now.get("image") and not now.get("place") else self.common.get("key", {})
         if "image" in found and key.get("ceph_secret_uuid"):
             found |= {
                 "ceph_user": key.get("ceph_user") or self.common["ceph_user"],
@@ -428,7 +436,7 @@ class Normaliser:
 
     def placed(self, item: Object, now: Object, what: str) -> Object:
         """A disk with its source, and the defaults that depend on a new source."""
-        source = self.source(item, what)
+        source = self.source(item, now, what)
         item = {field: value for field, value in item.items() if field not in SOURCES} | source
         can = self.common.get("pools", {}).get(source.get("pool"))
         if can and (fault := can.cache_fault(source["pool"], item.get("cache"))):

@@ -13,7 +13,8 @@ import hashlib
 from typing import Any
 from xml.etree import ElementTree
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import LibvirtResource, explained
+from ansible_collections.cairn.hci.plugins.module_utils.basics import GUESTS, external_settings
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import LibvirtResource, binding, explained
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 
 
@@ -24,6 +25,21 @@ def secret_xml(wanted: Object) -> str:
     usage = ElementTree.SubElement(root, "usage", {"type": "ceph"})
     ElementTree.SubElement(usage, "name").text = wanted["usage"]
     return ElementTree.tostring(root, encoding="unicode")
+
+
+def guests_key(connection: Any, user: str = "libvirt") -> Object:
+    """Return the options with which domains on this node log in to Ceph; none if libvirt has no key of the user."""
+    lib, client = binding(), f"client.{user}"
+    with explained(f"secret of {client}"):
+        try:
+            secret = connection.secretLookupByUsage(lib.VIR_SECRET_USAGE_TYPE_CEPH, client)
+        except lib.libvirtError as error:
+            if error.get_error_code() not in (lib.VIR_ERR_NO_SECRET, lib.VIR_ERR_NO_SUPPORT):
+                raise
+            return {}
+    if client == GUESTS:
+        client = (external_settings() or {}).get("guests", GUESTS)
+    return {"ceph_user": client.removeprefix("client."), "ceph_secret_uuid": secret.UUIDString()}
 
 
 def fingerprint(value: bytes) -> str:

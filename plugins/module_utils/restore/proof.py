@@ -23,16 +23,16 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup import records
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import RepositoryFault, Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import TESTS, proof_due
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings, read_settings
-from ansible_collections.cairn.hci.plugins.module_utils.basics import GUESTS, external_settings
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.hours import is_open
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, connect
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.secret import guests_key
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import PROOF, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.places import needed
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored.copies import WRITTEN
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored.pool import LARGEST_VOLUME
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch, overlays
 from ansible_collections.cairn.hci.plugins.module_utils.restore.address import CONNECTION, secret_word, source
 from ansible_collections.cairn.hci.plugins.module_utils.restore.copied import ServedDisk
@@ -55,13 +55,6 @@ def guest_answers(domain: Any, console: Path) -> bool:
     with suppress(binding().libvirtError):
         return bool(domain.getTime())
     return console.exists() and b"login:" in console.read_bytes()
-
-
-def guests_key(connection: Any) -> Object:
-    """Return how domains on this node log in to Ceph."""
-    secret = connection.secretLookupByUsage(binding().VIR_SECRET_USAGE_TYPE_CEPH, GUESTS)
-    client = (external_settings() or {}).get("guests", GUESTS)
-    return {"ceph_user": client.removeprefix("client."), "ceph_secret_uuid": secret.UUIDString()}
 
 
 def free_memory() -> int:

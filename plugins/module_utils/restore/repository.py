@@ -20,6 +20,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
+from typing import IO
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import (
     FIRST_SECONDS,
@@ -27,6 +28,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import (
     Restic,
     interrupt,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.basics import say
 from ansible_collections.cairn.hci.plugins.module_utils.command import output
 from ansible_collections.cairn.hci.plugins.module_utils.formats import UnknownFormat, understood
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -38,6 +40,16 @@ STARTING = 300
 TRUSTED = 60
 # restic ignores the options for other kinds of repositories.
 PARALLEL = [f"--option={kind}.connections={CONNECTIONS}" for kind in ("local", "rest", "s3", "sftp")]
+
+
+def pass_on(messages: IO[str]) -> None:
+    """Print restic's messages, but not those with which it answers the signal that ends each mount."""
+    with messages:
+        ending = False
+        for line in messages:
+            ending = ending or "signal interrupt received" in line
+            if not ending:
+                say(line.rstrip(), problem=True)
 
 
 class NoBackup(ResourceError):
@@ -86,7 +98,9 @@ class Repository:
         locked = self.can_lock()
         folder = Path(tempfile.mkdtemp(prefix="cairn-restore-"))
         null, options = subprocess.DEVNULL, () if locked else ("--no-lock",)
-        process = self.restic.popen("mount", "--quiet", *PARALLEL, *options, str(folder), stdin=null, stdout=null)
+        pipes = {"stdin": null, "stdout": null, "stderr": subprocess.PIPE}
+        process = self.restic.popen("mount", "--quiet", *PARALLEL, *options, str(folder), **pipes)
+        threading.Thread(target=pass_on, args=(process.stderr,), daemon=True).start()
         deadline = time.monotonic() + STARTING
         while not os.path.ismount(f"/proc/{process.pid}/root{folder}"):
             if process.poll() is not None or time.monotonic() > deadline:

@@ -15,6 +15,7 @@ from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import disks_of
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.secret import guests_key
 from ansible_collections.cairn.hci.plugins.module_utils.operations import work
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsChanged
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
@@ -155,6 +156,8 @@ class DiskPlaces(ClaimsChanged, StorageResource):
 
     def access(self) -> Object:
         """How libvirt opens RBD images; others ignore it."""
+        if self.params["ceph_secret_uuid"] is None:
+            return guests_key(self.finder.connection(self.finder.own), self.params["ceph_user"])
         return {"ceph_user": self.params["ceph_user"], "ceph_secret_uuid": self.params["ceph_secret_uuid"]}
 
     def move(self, vm: FoundVm, old: str, disk: Object) -> None:

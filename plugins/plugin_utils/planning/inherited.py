@@ -94,7 +94,9 @@ def differences(inventory: Inventory) -> Iterator[str]:
 
 def unconfigured_manager(inventory: Inventory) -> Iterator[str]:
     """Warn before a host becomes the manager only because of its group."""
-    if any((facts.get("ssh") or {}).get("manager_keys") for facts in answers(inventory)):
+    found = answers(inventory)
+    # The manager checks a push without asking the nodes.
+    if not found or any((facts.get("ssh") or {}).get("manager_keys") for facts in found):
         return
     # Whoever decides on the exporters means our manager.
     if is_set(inventory, "monitoring_exporters"):

@@ -68,6 +68,6 @@
     name: cairn.hci.cairn
     tasks_from: plan
 
-- name: Fail if VMs to remove have clones
-  ansible.builtin.include_tasks: clones.yml
+- name: Check the disks of the VMs to remove
+  ansible.builtin.include_tasks: removal.yml
   when: cairn_plan.disks_absent | length > 0 and cairn_plan.ceph is not none and _preflight_readers | length > 0

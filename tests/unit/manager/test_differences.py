@@ -36,6 +36,14 @@ MASK = "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER"
             ["vms/web1.seed: content will change at the next start"],
         ),
         ({"before": {"x": {"key": MASK}}, "after": {"x": {"key": MASK}}}, ["x: key changed"]),
+        (
+            {"before": {"/key": {"secret": "another"}}, "after": {"/key": {"secret": "as given"}}},
+            ["/key: secret changed"],
+        ),
+        (
+            {"module": "ovn_network", "before": {"ACL 1f": {}}, "after": {"ACL 1f": {"priority": 1}, "NAT 2e": {}}},
+            ["Isolated networks: updated"],
+        ),
         (None, []),
     ],
 )

@@ -158,6 +158,15 @@ def test_what_does_not_fit_is_refused_at_its_field(tmp_path, bring):
     assert mistakes(change, site.runs.get(change.run), ["vm_vcpus"], first=False) == []
 
 
+def test_a_vm_that_is_still_being_restored_is_not_removed_halfway(tmp_path, bring):
+    site = Site(tmp_path, bring)
+    site.answers["Images"] = {"images": [{"name": "web1.disk0", "fetching": True}]}
+    change = site.predict(vm_state="absent", vm_delete_disks=True)
+    assert change.state == ChangeState.REFUSED
+    assert "still being copied from a backup" in site.runs.get(change.run).problems[0].text
+    assert "perform" not in [call[0] for call in site.asked()]
+
+
 def test_tasks_go_on_while_the_first_node_reboots(tmp_path, bring):
     site = Site(tmp_path, bring)
     change = site.predict(vm_memory="4GiB")

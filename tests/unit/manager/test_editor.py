@@ -154,3 +154,8 @@ def test_a_group_is_not_ignored_for_a_vm_that_exists(bring, wanted):
     with pytest.raises(Refused, match="ci1 is not in shop, and only a new host gets a group"):
         found.draft([Edit(host="ci1", group="shop", settings=wanted)])
     assert found.draft([Edit(host="web1", group="shop", settings={"vm_vcpus": 2})]).files
+
+
+@pytest.mark.parametrize(("value", "words"), [(256, "2 GiB → 256"), ("lots", "2 GiB → lots"), ("3GiB", "2 → 3 GiB")])
+def test_the_title_has_the_value_that_was_asked_for(inventory, value, words):
+    assert inventory.draft([Edit(host="web1", settings={"vm_memory": value})]).title == f"web1: memory {words}"

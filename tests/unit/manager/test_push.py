@@ -11,6 +11,8 @@ import pytest
 from cairn.server.inventory import Inventory
 from jinja2 import Template
 
+from .conftest import HOSTS
+
 GATE = Path(__file__).parents[3] / "roles/manager/templates/git.sh.j2"
 MANAGER = Path(__file__).parents[3] / "manager"
 
@@ -64,6 +66,11 @@ def test_push(inventory: Inventory, clone: Clone) -> None:
     assert (pushed.title, pushed.author) == ("2 changes pushed with git: db1", "ops2")
     assert pushed.edits[0].settings == {"vm_memory": "8GiB"}
     assert "+    db1: {ansible_host: 192.0.2.102, vm_memory: 8GiB}" in pushed.diff
+
+
+def test_a_push_does_not_doubt_the_manager(bring):
+    found = bring({"hosts": HOSTS + "manager:\n  hosts:\n    console: {ansible_host: 192.0.2.10}\n"})
+    assert [one for one in found.doubts(found.head()) if "manager" in one] == []
 
 
 def test_history_stays(clone: Clone) -> None:

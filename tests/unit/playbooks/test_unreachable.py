@@ -24,7 +24,7 @@ HARMLESS = {
     "Follow the packet",
     "Get the keys for nodes without a monitor",
     "Issue the certificates of the exporters and of Prometheus",
-    "Look for clones of the disks to remove",
+    "Look at the disks to remove",
     "Put Pacemaker into maintenance mode",
     "Write the archive",
 }

@@ -10,6 +10,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm.positions import disk
 
 from cairn.models import Edit, Effect, EffectCode, Restart
 from cairn.server.inventory.declared import Declared, disks_of
+from cairn.server.inventory.secrets import Secrets
 from cairn.server.texts import HIDDEN
 
 NAMES = {"vm_vcpus": "CPUs", "vm_vcpus_max": "max. CPUs", "vm_memory_max": "max. memory", "ansible_host": "address"}
@@ -27,6 +28,7 @@ def title_of(edits: Sequence[Edit], before: Declared, after: Declared, there: Se
         old, new = (declared.find(edit.host) or {} for declared in (before, after))
         if "ceph_pools" in edit.settings:  # The first pool exists without being written.
             old = {"ceph_pools": before.specs["ceph_pools"]["default"]} | old
+        new = {**new, **_refused(edit, after)}
         known = [disk for vm, _dot, disk in (image.rpartition(".") for image in there) if vm == edit.host]
         what = _describe(edit, old, new, "node" if edit.host in after.nodes else "VM", known)
         found.setdefault(what, []).append(edit.host)
@@ -36,6 +38,15 @@ def title_of(edits: Sequence[Edit], before: Declared, after: Declared, there: Se
 def coming_back(title: str) -> str:
     """Return the title of a change that takes a removal back. Its VMs are only new to the inventory."""
     return title.replace(": new VM", ": brought back")
+
+
+def _refused(edit: Edit, after: Declared) -> dict[str, Any]:
+    """Return the values of an edit that preflight refuses. The inventory is read as if they were the defaults."""
+    wrong = {one.field for one in after.findings}
+    own = {name: value for name, value in edit.settings.items() if name in wrong and name in after.specs}
+    return Secrets(after.specs).hide(
+        {name: value for name, value in own.items() if isinstance(value, str | int | float)}
+    )
 
 
 def _describe(edit: Edit, before: Mapping[str, Any], after: Mapping[str, Any], kind: str, known: Sequence[str]) -> str:

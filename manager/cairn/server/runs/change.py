@@ -7,7 +7,7 @@ from contextlib import ExitStack
 from functools import cached_property, partial
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.filter.vms import clone_problem, complete_seeds
+from ansible_collections.cairn.hci.plugins.filter.vms import complete_seeds, removal_problem
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import Plan
@@ -162,17 +162,22 @@ class Change:
         return sorted(able, key=rank)
 
     def refuse_origins(self, plan: Plan, speakers: list[str]) -> str:
-        """Refuse to remove a VM whose disks have clones, before it is shut down. Return the speaker to go on with."""
-        names = [disk["name"] for disk in plan["disks_absent"] if disk["pool"] == plan["vm_pool"]]
-        if not (names and plan["ceph"]):
-            return speakers[0]
-        call = checked("rbd_image_info", {"pool": plan["vm_pool"], "name": names}, check=True)
-        # One may just be shutting down.
+        """Refuse to remove a VM whose disks can't go to the trash, before it is shut down. Return the next speaker."""
+        images: list[Object] = []
+        for pool in plan["ceph"]["rbd_pools"] if plan["ceph"] else ():
+            if names := [disk["name"] for disk in plan["disks_absent"] if disk["pool"] == pool]:
+                node, found = self.images_in(pool, names, speakers)
+                images, speakers = images + found, [node, *speakers]
+        if text := removal_problem(images):
+            raise self.task.refuse(text)
+        return speakers[0]
+
+    def images_in(self, pool: str, names: list[str], speakers: list[str]) -> tuple[str, list[Object]]:
+        """Return the first speaker that answers, and what it says about images. One may just be shutting down."""
+        call = checked("rbd_image_info", {"pool": pool, "name": names}, check=True)
         for node in speakers:
             if (images := self.task.nodes.ask({node: call}, QUICK_SECONDS).get(node, {}).get("images")) is not None:
-                if text := clone_problem(images):
-                    raise self.task.refuse(text)
-                return node
+                return node, images
         raise Uncertain("Ceph doesn't tell of clones")
 
     def require_self_contained(self, calls: list[tuple[str, str, list[Object]]], only: Object) -> None:

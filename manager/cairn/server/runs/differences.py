@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.config_file import AS_GIVEN
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import HOME
 
 from cairn.models import Effect, EffectCode, Restart
@@ -15,6 +16,8 @@ MASKS = ("VALUE_SPECIFIED_IN_NO_LOG_PARAMETER", "$REDACTED$", "********")
 VMS = {"vm": "vms", "domain": "domains"}
 # It makes the calls of other modules.
 STEPS = "vm_steps"
+# Its objects are rows of a database, which mean nothing to people.
+OVN = "ovn_network"
 VM, IMAGE = "VM", "rbd image"
 # The field of a VM that stands for all that cloud-init reads.
 SEED = "seed"
@@ -83,7 +86,9 @@ def differences(diff: Any, module: str) -> Iterator[Effect]:
         is_file = own == "node_image"
         kind = VM if own in VMS else IMAGE if is_file else own.replace("_", " ")
         before, after = part.get("before"), part.get("after")
-        if isinstance(before, Mapping) and isinstance(after, Mapping):
+        if own == OVN and after:
+            yield effect(EffectCode.CHANGED, "Isolated networks", "updated", kind=kind)
+        elif isinstance(before, Mapping) and isinstance(after, Mapping):
             for name, fields in after.items():
                 if isinstance(fields, Mapping):
                     old = before.get(name)
@@ -114,7 +119,7 @@ def _of_object(name: str, before: Mapping[str, Any], after: Mapping[str, Any], k
 
 def _of_field(name: str, field: str, before: Any, after: Any, kind: str) -> Effect:
     """Return the effect on one field. Only values that fit into a sentence are kept."""
-    if is_short(before) and is_short(after):
+    if is_short(before) and is_short(after) and after != AS_GIVEN:
         text = f"{field} {'' if before is None else f'{word(before)} → '}{word(after)}"
         return effect(EffectCode.CHANGED, name, text, kind=kind, field=field, before=before, after=after)
     code = EffectCode.CHANGED if before and after else EffectCode.CREATED if after else EffectCode.REMOVED

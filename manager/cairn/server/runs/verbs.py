@@ -6,7 +6,7 @@ import time
 from contextlib import suppress
 from datetime import UTC, datetime
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup.request import line_of
+from ansible_collections.cairn.hci.plugins.module_utils.backup.request import line_of, unfinished
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs.library import step
 
@@ -50,8 +50,9 @@ def back_up(task: Task) -> None:
     order, nodes = task.order, list(task.order.logins)
     names, deadline = order.answers["vms"], time.monotonic() + order.answers.get("backup_timeout", 86400)
     result = task.perform("Back up the VMs", nodes, [step("vm_backup", {"name": names})])
+    backups: Object = {}
     while not order.check:
-        backups = result["objects"]["vm_backup"]
+        backups |= result["objects"]["vm_backup"]
         lines = {name: line_of(name, one) for name, one in backups.items()}
         if failed := [lines[name] for name, one in backups.items() if one["state"] == "failed"]:
             task.record(nodes[0], {"failed": True, "msg": "\n".join(failed)})
@@ -63,7 +64,7 @@ def back_up(task: Task) -> None:
         task.says("; ".join(lines.values()))
         time.sleep(BACKUP_LOOK_SECONDS)
         nodes.append(nodes.pop(0))
-        node, result = task.call(nodes, [step("vm_backup", {"name": names, "requested": True})])
+        node, result = task.call(nodes, [step("vm_backup", {"name": unfinished(backups), "requested": True})])
         if result.get("failed"):
             task.record(node, result)
 

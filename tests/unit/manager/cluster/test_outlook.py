@@ -47,6 +47,14 @@ def test_vms_without_room_stay_off(healthy: Recording) -> None:
     assert problem.text == "Until node1 is back, losing another node would leave 1 VM off."
 
 
+def test_a_vm_that_is_being_stopped_needs_no_room(healthy):
+    role = '"cairn-meta.target-role-web1" name="target-role" value='
+    healthy.cib(lambda cib: cib.replace(f'{role}"Started"', f'{role}"Stopped"'))
+    for node in healthy.pacemaker.nodes:
+        assert simulate(healthy.pacemaker, node).off == []
+    assert estimate(Room(healthy.pacemaker), "node3").restarts.keys() == {"web2"}
+
+
 def test_without_a_quorum_nothing_restarts(healthy: Recording) -> None:
     healthy.cib(away("node1"))
     assert simulate(healthy.pacemaker, "node3").off == ["web1", "web2"]

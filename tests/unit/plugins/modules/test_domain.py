@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -222,3 +223,26 @@ def test_the_name_of_a_renamed_domain_can_be_used_again(domain: Run, connection:
         assert domain(**WEB)["changed"]
         assert not domain(**WEB)["changed"]
         connection.lookupByName("web1").rename(old)
+
+
+def test_a_new_disk_in_ceph_gets_the_key_of_the_guests(domain, connection, monkeypatch):
+    ours, theirs = "5fd3ee1c-3d2c-5d3c-a3a5-3f2a2b7d5a51", "0a0a0a0a-3d2c-5d3c-a3a5-3f2a2b7d5a51"
+
+    def look_up(_connection, kind, usage):
+        assert (kind, usage) == (libvirt.VIR_SECRET_USAGE_TYPE_CEPH, "client.libvirt")
+        return SimpleNamespace(UUIDString=lambda: ours)
+
+    def keys(**options):
+        (found,) = domain(**options)["domains"]
+        return [one.get("ceph_secret_uuid") for one in (*found["disks"], found["cloud_init"])]
+
+    # One that exists keeps its key, or does without.
+    assert keys(**WEB | {"name": "open1"}) == [None, None]
+    assert keys(**WEB | {"name": "other1"}, ceph_secret_uuid=theirs) == [theirs, theirs]
+    monkeypatch.setattr(libvirt.virConnect, "secretLookupByUsage", look_up)
+    assert not domain(**WEB | {"name": "open1"})["changed"]
+    more = [*WEB["disks"], {"name": "data", "pool": "vms", "image": "web1.data"}]
+    assert keys(**WEB | {"name": "other1", "disks": more}) == [theirs, ours, theirs]
+    assert keys(**WEB) == [ours, ours]
+    assert "<auth username='libvirt'>" in connection.lookupByName("web1").XMLDesc()
+    assert not domain(**WEB)["changed"]

@@ -104,4 +104,6 @@ def estimate(room: Room, node: str) -> Loss:
 def summary(room: Room, node: str, restarts: dict[str, str], off: list[str]) -> Loss:
     """Return the answer, with the memory that VMs have now and could have then."""
     there = sum(one.memory for name, one in room.nodes.items() if name != node)
+    restarts = {vm: to for vm, to in restarts.items() if vm not in room.leaving}
+    off = [vm for vm in off if vm not in room.leaving]
     return Loss(node=node, restarts=restarts, off=off, wanted=room.wanted, there=there)

@@ -43,6 +43,11 @@ class Room:
         return {vm: node for vm, node in found if node}
 
     @cached_property
+    def leaving(self) -> set[str]:
+        """The VMs that still run, but are being stopped or removed."""
+        return {vm for vm in self.places if vm not in self.vms or self.status.vms[vm]["target_role"] == "Stopped"}
+
+    @cached_property
     def guests(self) -> dict[str, list[VmNeeds]]:
         """The VMs that run on each node."""
         found: dict[str, list[VmNeeds]] = {}

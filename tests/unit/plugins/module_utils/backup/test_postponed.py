@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import io
 import signal
 import subprocess
 import time
@@ -16,7 +17,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup import night, rec
 from ansible_collections.cairn.hci.plugins.module_utils.backup.job import VmBackup
 from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import upkeep_due
 from ansible_collections.cairn.hci.plugins.module_utils.health.backups import backup_faults, is_damaged
-from ansible_collections.cairn.hci.plugins.module_utils.restore.repository import Repository
+from ansible_collections.cairn.hci.plugins.module_utils.restore.repository import Repository, pass_on
 from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephStore
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Taken
 
@@ -97,6 +98,11 @@ def test_a_mount_that_ends_leaves_no_lock(site: Site, hangs: bool) -> None:
         repository.folder = site.folder / "mount"
         repository.close()
         assert locks(site) == []
+
+
+def test_the_end_of_a_mount_is_no_news(capsys):
+    pass_on(io.StringIO("Load(<data/1f>) failed\n  signal interrupt received, cleaning up\nunable to umount\n"))
+    assert capsys.readouterr().err == "Load(<data/1f>) failed\n"
 
 
 def test_what_somebody_removes_during_the_check_is_no_damage(site: Site) -> None:
