@@ -8,6 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+import ipaddress
 import re
 from collections.abc import Iterable
 from fractions import Fraction
@@ -54,6 +55,16 @@ def human(size: float) -> str:
 def natural(name: str) -> list[str | int]:
     """A key that sorts names as people do: node2 before node10, 6.12.9 before 6.12.48."""
     return [int(part) if number % 2 else part for number, part in enumerate(re.split(r"(\d+)", name))]
+
+
+def is_host(text: str) -> bool:
+    """Whether a text is an address or a host name. The resolver takes numbers such as 1 or 10.0.0.010 for others."""
+    try:
+        ipaddress.ip_address(text)
+    except ValueError:
+        is_number = re.fullmatch(r"[0-9]*|0x[0-9a-f]*", text.removesuffix(".").rpartition(".")[2], re.IGNORECASE)
+        return bool(re.fullmatch(r"\w[\w-]*(\.[\w-]+)*\.?", text, re.ASCII)) and not is_number
+    return "%" not in text
 
 
 def in_brackets(address: object) -> str:

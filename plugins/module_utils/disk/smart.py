@@ -33,6 +33,8 @@ LIFE_LEFT = re.compile(r"Life(time)?_?(Left|Remain)|Remaining_Life|Perc_Rated_Li
 LEVELING, WEAROUT = "Wear_Leveling_Count", "Media_Wearout_Indicator"
 # Micron's attribute for the life: its raw value is the used percentage, also beyond 100.
 MICRON_LIFE = 202
+# Among an NVMe disk's critical warnings.
+NVME_TOO_HOT = 0x02
 NVME = "nvme_smart_health_information_log"
 # smartctl's errors about a disk that the kernel has taken offline, or whose commands fail.
 DEAD = re.compile(r"No such device|INQUIRY failed|Input/output error|temporarily unavailable|Interrupted system call")
@@ -133,7 +135,8 @@ def wear(found: dict[str, Any]) -> float | None:
 def is_failing(found: dict[str, Any]) -> bool:
     """Whether the disk's own check fails, or smartctl marks an attribute as FAILING_NOW. Heat passes by itself."""
     failed = [row["name"] for row in attributes(found) if row.get("when_failed") == "now"]
-    return not found["smart_status"]["passed"] or any("Temp" not in name for name in failed)
+    is_only_hot = found["smart_status"].get("nvme", {}).get("value") == NVME_TOO_HOT
+    return not (found["smart_status"]["passed"] or is_only_hot) or any("Temp" not in name for name in failed)
 
 
 def messages(found: dict[str, Any], severity: str) -> list[str]:

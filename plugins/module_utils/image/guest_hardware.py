@@ -59,6 +59,12 @@ def chipset_note(name: str) -> str:
     )
 
 
+def boot_notes(disks: int, *, is_named: bool) -> Iterator[str]:
+    """Say so if the boot disk is a guess."""
+    if disks > 1 and not is_named:
+        yield "It names no boot disk, so it boots from the first; choose another one with boot_disk."
+
+
 def socket_notes(sockets: int) -> Iterator[str]:
     """Name a topology with several sockets."""
     if sockets > 1:

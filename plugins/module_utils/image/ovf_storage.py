@@ -12,6 +12,7 @@ import re
 from collections.abc import Iterator
 from xml.etree import ElementTree as ET
 
+from ansible_collections.cairn.hci.plugins.module_utils.image.guest_hardware import boot_notes
 from ansible_collections.cairn.hci.plugins.module_utils.image.ovf_xml import (
     Fields,
     attributes,
@@ -138,8 +139,7 @@ class Storage:
 
     def notes(self) -> Iterator[str]:
         """Name what is guessed, and what is left behind."""
-        if len(self.hard) > 1 and not any(map(self.boot_place, self.hard)):
-            yield "It names no boot disk, so it boots from the first; choose another one with boot_disk."
+        yield from boot_notes(len(self.hard), is_named=any(map(self.boot_place, self.hard)))
         if self.boot and (first := self.boot[0].get("type", "disk")) != "disk":
             yield f"It boots from {first!r} first; here it boots from its disk, or from a CD if the disk has no system."
         if self.hard and self.cdroms():

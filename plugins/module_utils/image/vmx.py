@@ -31,7 +31,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.image.truncation import 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
 
-SETTING = re.compile(r'^\s*([\w.:-]+)\s*=\s*"?(.*?)"?\s*$', re.MULTILINE)
+# One line, as open-vm-tools reads it in lib/dict/dictll.c: a value ends at its second quote, or else at a remark.
+SETTING = re.compile(r'^[ \t]*([\w.:-]+)[ \t]*=[ \t]*(?:"([^"\r\n]*)|([^#\r\n]*))', re.MULTILINE)
 EXTENT = re.compile(r'^\s*(?:RW|RDONLY|NOACCESS) +(\d{1,15}) +(\w+)(?: +"(.*)"(?: +(\d{1,15}))?)?', re.MULTILINE)
 # In the order in which VMware's firmware tries them.
 BUSES = ("ide", "scsi", "sata", "nvme")
@@ -44,12 +45,13 @@ KNOWN = re.compile(
     r"|(?:usb|ehci|sound|vtpm|uuid|vc|vm|vmx|mks|gui|log|guestinfo|guestos|powertype|toolscripts|toolsinstallmanager"
     r"|monitor|checkpoint|remotedisplay|bios|mem|cpuid|vcpu|vmxstats|viv|disk|ctk|numvcpus|memsize|displayname"
     r"|annotation|config|cleanshutdown|extendedconfigfile|\.encoding|replay|vmware|ctkenabled|chipset"
-    r"|(?:host|guest|user)cpuid|ftcpt|vmci|guestosaltname)(?:[._].*)?"
+    r"|(?:host|guest|user)cpuid|ftcpt|vmci|guestosaltname)(?:[._:].*)?"
 )
 SNAPSHOT = "is a snapshot or a linked clone; delete the VM's snapshots, or make a full clone"
 RAW_DEVICE = "is a raw device (RDM); move it into a virtual disk"
 ENCRYPTED = "is encrypted; decrypt the VM"
 VSAN = "is on vSAN or a vVol, which has no files to read; move it to a VMFS or NFS datastore"
+LARGE_SECTORS = "has sectors of more than 512 bytes, unlike disks here; copy its data to a disk with such sectors"
 SHARED = "is shared with other VMs; detach it"
 NONPERSISTENT = "forgets its changes when the VM is off; make it persistent"
 
@@ -75,15 +77,15 @@ class Descriptor:
 def text_of(data: bytes) -> str:
     """Return the text of a file that names its own encoding."""
     data = in_utf8(data)
-    if named := re.search(rb'encoding *= *"(windows-\d+|shift_jis|gbk|big5)"', data, re.IGNORECASE):
+    if named := re.search(rb'encoding *= *"(?:windows-(\d+)[\d-]*|(shift_jis|gbk|big5))"', data, re.IGNORECASE):
         with suppress(LookupError):
-            return data.decode(named[1].decode(), "replace")
+            return data.decode((named[2] or b"cp" + named[1]).decode(), "replace")
     return data.decode(errors="replace")
 
 
 def settings(text: str) -> Fields:
     """Return the settings of a .vmx or a descriptor. The case of a key means nothing, and |22 is a quote."""
-    found = ((key.lower(), value) for key, value in SETTING.findall(text))
+    found = ((key.lower(), quoted or plain.strip()) for key, quoted, plain in SETTING.findall(text))
     return {key: re.sub(r"\|([0-7][0-9A-F])", lambda code: chr(int(code[1], 16)), value) for key, value in found}
 
 
@@ -95,6 +97,8 @@ def parse_descriptor(data: bytes) -> Descriptor:
         raise ResourceError(SNAPSHOT)
     if any(key.startswith("encryption") for key in keys):
         raise ResourceError(ENCRYPTED)
+    if keys.get("ddb.logicalsectorsize", str(SECTOR)) != str(SECTOR):
+        raise ResourceError(LARGE_SECTORS)
     if kinds & {"VMFSRDM", "VMFSRAW"} or "device" in keys.get("createtype", "").lower():
         raise ResourceError(RAW_DEVICE)
     if any("://" in name for _size, _kind, name, _offset in lines):
@@ -164,8 +168,18 @@ def drives(keys: Fields, present: list[str]) -> list[str]:
     """Return the places of disks and CDs, such as scsi0:1; that of the boot disk first."""
     found = [match for match in map(DRIVE.fullmatch, present) if match]
     found.sort(key=lambda match: (BUSES.index(match[1]), int(match[2]), int(match[3])))
-    first = keys.get("bios.hddorder", "").partition(",")[0].strip().lower()
-    return sorted((match[0] for match in found), key=lambda place: place != first)
+    return sorted((match[0] for match in found), key=lambda place: place != boot_place(keys))
+
+
+def boot_place(keys: Fields) -> str:
+    """Return the place of the disk that the file names to boot from; empty if it names none."""
+    return keys.get("bios.hddorder", "").partition(",")[0].strip().lower()
+
+
+def is_cd(place: str, keys: Fields) -> bool:
+    """Whether a drive is one for CDs. That of the host may be passed through like a raw disk."""
+    kind, file = (keys.get(f"{place}.{key}", "").lower() for key in ("devicetype", "filename"))
+    return "cdrom" in kind or file.startswith("/vmfs/devices/cdrom/")
 
 
 def disk_at(place: str, keys: Fields, folder: str) -> Object:
@@ -207,7 +221,8 @@ def interface(name: str, keys: Fields) -> Object:
 
 def refuse_state(keys: Fields, path: str) -> None:
     """Raise ResourceError for a VM whose files don't have all of it."""
-    if any(key.startswith("encryption.keysafe") for key in keys):
+    # With a TPM, only its state may be encrypted. The descriptor of each disk tells.
+    if any(key.startswith("encryption.keysafe") for key in keys) and not is_on(keys.get("vtpm.present")):
         raise ResourceError(ENCRYPTED)
     if "config.version" not in keys and "virtualhw.version" not in keys:
         raise ResourceError("doesn't have the settings of a VM of VMware; give its .vmx file")
@@ -225,7 +240,8 @@ def read_vmx(path: str) -> Object:
     refuse_state(keys, path)
     present = [key.removesuffix(".present") for key, value in keys.items() if key.endswith(".present") and is_on(value)]
     places = drives(keys, present)
-    cds = [one for one in places if "cdrom" in keys.get(f"{one}.devicetype", "").lower()]
+    cds = [one for one in places if is_cd(one, keys)]
+    disks = [one for one in places if one not in cds]
     cards = sorted((one for one in present if re.fullmatch(r"ethernet\d{1,3}", one)), key=lambda one: int(one[8:]))
     if len(cards) > MOST_NICS:
         raise ResourceError(f"has {len(cards)} network interfaces, and the limit is {MOST_NICS}; remove some")
@@ -239,12 +255,13 @@ def read_vmx(path: str) -> Object:
     inserted = [one for one in cds if keys.get(f"{one}.filename", "").lower().endswith(".iso")]
     machine["notes"] += [f"The CD in {one} is not carried over; see vm_cdroms." for one in inserted]
     machine["notes"] += [f"Its device {one} is not carried over." for one in present if OTHER_DEVICE.fullmatch(one)]
+    machine["notes"] += guest_hardware.boot_notes(len(disks), is_named=boot_place(keys) in disks)
     machine["notes"] += other_settings(keys.items())
     return machine | {
         "name": keys.get("displayname", ""),
         "vcpus": vcpus,
         "memory": number(keys.get("memsize"), "memory") * MIB,
         "tpm": "vtpm" in present,
-        "disks": [disk_at(one, keys, os.path.dirname(path) or ".") for one in places if one not in cds],
+        "disks": [disk_at(one, keys, os.path.dirname(path) or ".") for one in disks],
         "nics": [interface(one, keys) for one in cards],
     }

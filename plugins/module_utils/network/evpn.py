@@ -20,8 +20,8 @@ MARK = Path("/etc/needrestart/conf.d/cairn-evpn.conf")
 def down_in(summary: str) -> list[str] | None:
     """The other ends of the sessions that are down: nodes by name, others by address. None if that is no summary."""
     try:
-        peers = json.loads(summary).get("peers", {})
-    except ValueError:
+        peers = json.loads(summary)["peers"]
+    except (ValueError, KeyError):  # A bgpd without its configuration answers {}.
         return None
     return sorted(one.get("desc") or address for address, one in peers.items() if one["state"] != "Established")
 

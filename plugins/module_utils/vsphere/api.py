@@ -101,7 +101,10 @@ class Vsphere:
                 self.content.sessionManager.Logout()
 
     def collect(self, objects: list[Any], wanted: Wanted) -> dict[str, Object]:
-        """Return properties by the ID of their object, which is `self`. Those that aren't set are missing."""
+        """Return properties by the ID of their object, which is `self`.
+
+        Those that aren't set are missing. So are those that can't be read, which are named in `unreadable`.
+        """
         kinds = [self.query.PropertySpec(type=getattr(self.vim, kind), pathSet=list(wanted[kind])) for kind in wanted]
         collector, found = self.content.propertyCollector, []
         with self.explained("read its VMs"):
@@ -110,7 +113,11 @@ class Vsphere:
             while page:
                 found += page.objects
                 page = collector.ContinueRetrievePropertiesEx(page.token) if page.token else None
-        return {id_of(one.obj): {"self": one.obj} | {item.name: item.val for item in one.propSet} for one in found}
+        return {
+            id_of(one.obj): {"self": one.obj, "unreadable": [item.path for item in one.missingSet]}
+            | {item.name: item.val for item in one.propSet}
+            for one in found
+        }
 
     def everything(self, wanted: Wanted) -> dict[str, Object]:
         """Return the properties of all objects of some kinds."""

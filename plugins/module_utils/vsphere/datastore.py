@@ -31,6 +31,8 @@ SILENCE_SECONDS = 60
 REFUSED_PAUSE_SECONDS = 300
 RETRY_PAUSE_SECONDS = 0.5
 ATTEMPTS = 6
+# vSphere decodes dcPath and dsName twice. Other characters come through that unchanged.
+DECODED_TWICE = str.maketrans({sign: quote(sign) for sign in "%&+"})
 LONGEST_DESCRIPTOR = 1 << 20
 REMEDIES = {
     401: "check the user in the source, and url_password",
@@ -108,7 +110,8 @@ class Datastores:
 
     def get(self, disk: Object, file: str, part: range | None = None) -> bytes:
         """Return a descriptor, or a part of a disk's data. Raise ResourceError for any other answer."""
-        query = urlencode({"dcPath": disk["datacenter"], "dsName": disk["datastore"]}, quote_via=quote)
+        place = {"dcPath": disk["datacenter"], "dsName": disk["datastore"]}
+        query = urlencode({key: name.translate(DECODED_TWICE) for key, name in place.items()}, quote_via=quote)
         address = f"/folder/{quote(file)}?{query}"
         span, name = f"{part.start}-{part.stop - 1}" if part else "", f"[{disk['datastore']}] {file}"
         headers = {"Range": f"bytes={span}"} if part else {}
@@ -116,9 +119,10 @@ class Datastores:
         if response.status not in {HTTPStatus.OK, HTTPStatus.PARTIAL_CONTENT}:
             remedy = REMEDIES.get(response.status, "see its log, and run this again")
             raise ResourceError(f"{self.host} refuses {name} with the status {response.status}; {remedy}.")
-        if part and (
-            len(data) != len(part) or not response.getheader("Content-Range", "").startswith(f"bytes {span}/")
-        ):
+        # A host answers without a range if that covers the file.
+        is_whole = part and not part.start and response.getheader("Content-Length") == str(len(part))
+        is_part = response.getheader("Content-Range", "").startswith(f"bytes {span}/")
+        if part and (len(data) != len(part) or not (is_part or (is_whole and response.status == HTTPStatus.OK))):
             raise ResourceError(f"{self.host} doesn't send the bytes {span} of {name}; export the VM as OVA instead.")
         return data
 

@@ -26,7 +26,7 @@ TREE = {
     "Datacenter": ("name", "parent"),
     "Datastore": ("name", "summary.type"),
     "Network": ("name",),
-    "DistributedVirtualPortgroup": ("name", "config.defaultPortConfig"),
+    "DistributedVirtualPortgroup": ("name", "key", "config.defaultPortConfig"),
 }
 POWER = "runtime.powerState"
 DETAILS = (
@@ -34,11 +34,13 @@ DETAILS = (
     *("config.extraConfig", "config.managedBy", "config.vAppConfig", "config.nestedHVEnabled", "layoutEx", "snapshot"),
     *(POWER, "runtime.connectionState", "runtime.host", "guest.toolsRunningStatus", "guest.net"),
 )
-HOST = ("config.network.portgroup", "config.autoStart", "configManager.autoStartManager")
+PORT_GROUPS = "config.network.portgroup"
+HOST = (PORT_GROUPS, "config.autoStart", "configManager.autoStartManager")
 # What every VM has here in some form.
 BUILT_IN = re.compile(r"\w+Controller|Virtual(?:Keyboard|PointingDevice|MachineVideoCard|MachineVMCIDevice|TPM)")
 NOT_LINUX = re.compile(r"bsd|solaris|darwin", re.IGNORECASE)
 ALL_VLANS = 4095
+UNKNOWN_VLAN = -1
 Tree = Mapping[str, Object]
 
 
@@ -80,11 +82,15 @@ class OldVm:
         """Return some of its devices."""
         return [device for _key, device in sorted(self.devices.items()) if kind_of(device) == kind]
 
-    def hard_disks(self) -> list[Any]:
-        """Return its disks, the boot disk first. The keys follow the order of the buses and of their units."""
+    def boot_key(self) -> int | None:
+        """Return the key of the disk that it names to boot from."""
         order = getattr(self.vm.get("config.bootOptions"), "bootOrder", ())
-        first = [one.deviceKey for one in order if kind_of(one).endswith("BootableDiskDevice")][:1]
-        return sorted(self.of_kind("VirtualDisk"), key=lambda disk: disk.key not in first)
+        return next((one.deviceKey for one in order if kind_of(one).endswith("BootableDiskDevice")), None)
+
+    def hard_disks(self) -> list[Any]:
+        """Return its disks, the boot disk first. But for IDE, the keys follow the order of vmx.BUSES and of units."""
+        ide, first = {one.key for one in self.of_kind("VirtualIDEController")}, self.boot_key()
+        return sorted(self.of_kind("VirtualDisk"), key=lambda disk: (disk.key != first, disk.controllerKey not in ide))
 
     def fault_of(self, disk: Any) -> str:
         """Return why a disk can't be imported; empty if it can."""
@@ -109,6 +115,7 @@ class OldVm:
             return
         own = {address for card in vm.get("guest.net", ()) for address in card.ipAddress}
         running = vm.get(POWER) == "poweredOn"
+        hidden = PORT_GROUPS in self.host.get("unreadable", ())
         faults = {
             "It is a template; convert it to a VM.": vm.get("config.template"),
             "It belongs to vSphere itself or to an extension; leave it out.": vm.get("config.managedBy"),
@@ -117,6 +124,7 @@ class OldVm:
             "It is suspended, so its disks lack what is in its memory; resume it.": vm.get(POWER) == "suspended",
             "VMware Tools don't run in it, so nothing can ask it to shut down; shut it down yourself.": running
             and vm.get("guest.toolsRunningStatus") != "guestToolsRunning",
+            "Its VLANs and its autostart are unknown; give the user the permission to read its host.": hidden,
             "It has no disks, so there is nothing to import.": not self.hard_disks(),
         }
         yield from (text for text, found in faults.items() if found)
@@ -127,7 +135,13 @@ class OldVm:
     def disk(self, device: Any) -> Object:
         """Return a disk. Of a thin one, the datastore knows how much `data` it has."""
         size, layout = device.capacityInBytes or device.capacityInKB * 1024, self.vm.get("layoutEx")
-        datastore, _bracket, file = str(getattr(device.backing, "fileName", "")).removeprefix("[").partition("] ")
+        path = str(getattr(device.backing, "fileName", "")).removeprefix("[")
+        # The name of a datastore may have such a bracket, too.
+        named = self.tree.get(id_of(getattr(device.backing, "datastore", None)), {}).get("name", "")
+        datastore = next(
+            (one for one in (named, unquote(named)) if path.startswith(f"{one}] ")), path.partition("] ")[0]
+        )
+        file = path.removeprefix(f"{datastore}] ")
         units = [unit for one in getattr(layout, "disk", ()) if one.key == device.key for unit in one.chain]
         keys = {key for unit in units for key in unit.fileKey}
         used = [one.size for one in getattr(layout, "file", ()) if one.key in keys and one.type == "diskExtent"]
@@ -137,13 +151,16 @@ class OldVm:
     def network(self, backing: Any) -> tuple[str, int]:
         """Return name and VLAN of an interface's network. ALL_VLANS stands for a trunk or a private VLAN."""
         if port := getattr(backing, "port", None):
+            # After a switch was restored, the keys of its groups are no longer their IDs.
+            keyed = (one for one in self.tree.values() if "key" in one and one["key"] == port.portgroupKey)
             group = self.tree.get(port.portgroupKey, {})
+            group = group if group.get("key") == port.portgroupKey else next(keyed, {})
             vlan = getattr(group.get("config.defaultPortConfig"), "vlan", None)
-            tag = getattr(vlan, "vlanId", None) if vlan else 0
+            tag = getattr(vlan, "vlanId", None) if vlan else 0 if group else UNKNOWN_VLAN
             return unquote(group.get("name", port.portgroupKey or "")), tag if isinstance(tag, int) else ALL_VLANS
         name = str(getattr(backing, "deviceName", None) or getattr(backing, "opaqueNetworkId", ""))
-        groups = self.host.get("config.network.portgroup", ())
-        return unquote(name), next((one.spec.vlanId for one in groups if one.spec.name == name), 0)
+        groups = self.host.get(PORT_GROUPS, ())
+        return unquote(name), next((one.spec.vlanId for one in groups if one.spec.name == name), UNKNOWN_VLAN)
 
     def cards(self) -> list[Any]:
         """Return its network cards."""
@@ -170,6 +187,10 @@ class OldVm:
         for card in self.cards():
             if (network := self.network(card.backing))[1] == ALL_VLANS:
                 yield f"Its network {network[0]!r} is a trunk or a private VLAN; declare vlans in its vm_nics."
+            elif network[1] == UNKNOWN_VLAN:
+                yield f"The VLAN of its network {network[0]!r} is unknown; if it has one, set vlan in its vm_nics."
+        keys = [one.key for one in self.hard_disks()]
+        yield from guest_hardware.boot_notes(len(keys), is_named=self.boot_key() in keys)
         if self.vm.get("config.nestedHVEnabled"):
             yield "It may run VMs of its own; that depends on vm_cpu_model here."
         if getattr(self.vm.get("config.vAppConfig"), "property", None):

@@ -15,6 +15,7 @@ from collections.abc import Iterator
 
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.units import is_host
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import storage_interface
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, attempt, check_once, or_none
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import EvpnPlan
@@ -127,15 +128,23 @@ def _check_addresses(inventory: Inventory) -> Iterator[str]:
             yield mistake(EVPN, f"{EVPN}.endpoints: {text!r} is not an IPv4 address or range, such as 192.0.2.0/24.")
 
 
+def is_route_target(text: str) -> bool:
+    """Whether BGP can carry it (RFC 4360 and 5668): an AS number or an IPv4 address, and a number, in six bytes."""
+    if not (found := re.fullmatch(r"(?:(0|[1-9][0-9]{0,9})|([0-9.]{7,15})):([1-9][0-9]{0,9})", text)):
+        return False
+    if found[2]:
+        return is_host(found[2]) and int(found[3]) < SHORT
+    smaller, larger = sorted((int(found[1]), int(found[3])))
+    return smaller < SHORT and larger < LONG
+
+
 def _check_targets(inventory: Inventory) -> Iterator[str]:
-    """Check that each overlay has a route target of its own that BGP can carry (RFC 4360 and 5668)."""
+    """Check that each overlay has a valid route target of its own."""
     seen: dict[str, str] = {}
     for name, overlay in shared(inventory).items():
         where, target = f"network_overlays.{name}.route_target", route_target(overlay, inventory.cluster(EVPN)["asn"])
-        found = re.fullmatch(r"(0|[1-9][0-9]{0,9}):([1-9][0-9]{0,9})", target)
-        numbers = sorted(map(int, found.groups())) if found else [LONG, LONG]
-        if numbers[0] >= SHORT or numbers[1] >= LONG:
-            text = f'{where}: {target!r} is not valid; write two numbers in quotes, such as "65000:100".'
+        if not is_route_target(target):
+            text = f'{where}: {target!r} is not valid; write it in quotes, such as "65000:100" or "192.0.2.1:100".'
             yield mistake("network_overlays", text)
         elif (other := seen.setdefault(target, name)) != name:
             yield mistake("network_overlays", f"{where}: {other} has {target}, too, which would join both; change one.")

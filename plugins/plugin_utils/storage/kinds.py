@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from fnmatch import fnmatchcase
 from itertools import combinations
 
@@ -18,6 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.disk import eligibility
 from ansible_collections.cairn.hci.plugins.module_utils.pools.local.setup import Survey, doomed
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import names as lvm
 from ansible_collections.cairn.hci.plugins.module_utils.pools.nfs import settings as nfs
+from ansible_collections.cairn.hci.plugins.module_utils.pools.san import settings as san
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, human, parse_size
@@ -50,24 +51,14 @@ OPTIONS = {
     "san": (("wwids",), ("iscsi",)),
 }
 # The checks that a kind brings. Each sentence begins with the name of an option.
-FAULTS = {"nfs": nfs.faults}
+FAULTS: dict[str, Callable[[Object], Iterable[str]]] = {"nfs": nfs.faults, "san": san.faults}
 # It becomes part of the names of a volume group, of a folder and of a unit.
 NAME = re.compile(r"[a-z][a-z0-9_-]{0,23}")
 # What each text of an option must look like, and the words for that.
 FORMS = {
     "devices": (re.compile(r"/dev/\S+"), "a path below /dev, such as /dev/disk/by-id/nvme-NAME"),
     "wipe": (re.compile(r"\S+@\w+"), "what the error about the disk shows; a disk's name alone could erase later data"),
-    # The first digit says of which type the LUN's own ID is: a text of its vendor, or a number.
-    "wwids": (
-        re.compile(r"(?!0x)[01S][\w.-]{7,}|[23][0-9a-f]{7,}|(eui|nvme|uuid)\.[0-9a-f-]{8,}", re.ASCII),
-        "the WWID that 'multipath -ll' shows; for an array's naa.624A..., that is 3624a... in small letters",
-    ),
-    "portals": (
-        re.compile(r"(\w[\w.-]*|\[[0-9a-fA-F:.]+\])(:\d{1,5})?", re.ASCII),
-        "ADDRESS or ADDRESS:PORT, with an IPv6 address in brackets",
-    ),
     "server": (re.compile(r"(?!localhost$|127\.|::1$).*"), "an address that means the same machine on all nodes"),
-    "target": (re.compile(r"(iqn|eui|naa)\.\S+"), "a name such as iqn.2026-01.com.example:vms"),
 }
 # The part of a thin pool that must be free for a new or larger disk.
 LEAST_FREE = 0.05
@@ -120,7 +111,7 @@ def _check_forms(where: str, options: Object) -> Iterator[str]:
 
 def _check_settings(name: str, settings: Object) -> Iterator[str]:
     """Check one pool of one node."""
-    where, kind, iscsi = f"{POOLS}.{name}", settings["kind"], settings["iscsi"] or {}
+    where, kind = f"{POOLS}.{name}", settings["kind"]
     needed, optional = OPTIONS[kind]
     if not NAME.fullmatch(name):
         yield mistake(
@@ -136,13 +127,8 @@ def _check_settings(name: str, settings: Object) -> Iterator[str]:
     if kind in FAULTS and all(map(settings.get, needed)):
         yield from (mistake(where, f"{where}.{fault}") for fault in FAULTS[kind](settings))
     yield from _check_forms(where, settings)
-    yield from _check_forms(f"{where}.iscsi", iscsi)
     if (settings["verify_days"] or 0) < 0:
         yield mistake(where, f"{where}.verify_days is negative; write a number of days, or 0 for never.")
-    if iscsi and not iscsi["portals"]:
-        yield mistake(where, f"{where}.iscsi.portals is empty; list the addresses of the target.")
-    if bool(iscsi.get("user")) != bool(iscsi.get("password")):
-        yield mistake(where, f"{where}.iscsi: CHAP needs both user and password; set both, or neither.")
 
 
 def _check_alike(inventory: Inventory) -> Iterator[str]:

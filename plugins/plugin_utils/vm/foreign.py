@@ -234,9 +234,9 @@ def measured(disk: Object, answer: str, host: str) -> Object:
 
 def disk_variables(disk: Object, bus: str | None) -> Object:
     """Return an item of vm_disks. Every system has a driver for SATA; virtio is kept where it was used."""
-    # A size in sectors is written in bytes, which is exact.
     chosen = bus or ("sata" if disk.get("bus") not in {"virtio", "scsi"} else disk["bus"])
-    return {"size": format_size(disk["size"])} | ({} if chosen == "virtio" else {"bus": chosen})
+    # Pools on block devices only have whole MiB.
+    return {"size": format_size(disk["size"] + -disk["size"] % MIB)} | ({} if chosen == "virtio" else {"bus": chosen})
 
 
 def nic_variables(nic: Object, networks: Sequence[str], choices: Mapping[str, Any], *, several: bool) -> Object:

@@ -13,6 +13,7 @@ from pathlib import PurePosixPath
 from posixpath import normpath
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.units import is_host
 
 # Names the cluster and the pool to which a share belongs.
 MARKER = ".cairn-pool"
@@ -49,7 +50,7 @@ def _option_fault(option: str) -> str:
 def faults(settings: Object) -> list[str]:
     """Return a sentence for each mistake. It begins with the name of the setting."""
     found = [_option_fault(option) for option in settings.get("options") or []]
-    if not re.fullmatch(r"\w[\w.-]*|[0-9a-fA-F]*:[0-9a-fA-F.]*:[0-9a-fA-F:.]+", settings.get("server") or "", re.ASCII):
+    if not is_host(settings.get("server") or ""):
         found.append(f"server: {settings.get('server')!r} is not a name or an address; the export belongs in path.")
     if not re.fullmatch(r"/[\w./@+-]*", settings.get("path") or ""):
         found.append(f"path: {settings.get('path')!r} must begin with /, and have only letters, digits and ./@+-_.")

@@ -8,7 +8,6 @@ Private to the collection.
 
 from __future__ import annotations
 
-import re
 from functools import partial
 from pathlib import Path
 
@@ -18,6 +17,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import node_fi
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.group import Group
 from ansible_collections.cairn.hci.plugins.module_utils.pools.san import iscsi, luns, multipath
 from ansible_collections.cairn.hci.plugins.module_utils.pools.san.pool import group_on
+from ansible_collections.cairn.hci.plugins.module_utils.pools.san.settings import faults
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, Resource, ResourceError, warn
 
 ISCSI: Object = {
@@ -42,20 +42,6 @@ def text_of(path: str) -> str:
     return Path(path).read_text(encoding="utf-8") if Path(path).exists() else ""
 
 
-def check(item: Object) -> None:
-    """Raise ResourceError for settings that would not fit into the files that they are written to. Pure."""
-    variable, given = f"storage_pools.{item['name']}", item.get("iscsi") or {}
-    if not item["wwids"] or not all(re.fullmatch(r"\w[\w.-]{7,}", wwid, re.ASCII) for wwid in item["wwids"]):
-        raise ResourceError(f"{variable}.wwids: list the LUNs as '/lib/udev/scsi_id -gu DEVICE' shows them.")
-    if not given:
-        return
-    if not re.fullmatch(r"(iqn|eui|naa)\.[\w.:-]+", given["target"], re.ASCII) or not iscsi.portals(given):
-        raise ResourceError(f"{variable}.iscsi: give portals, and a target such as iqn.2001-04.com.example:vms.")
-    login = [given[key] for key in ("user", "password") if given.get(key)]
-    if len(login) == 1 or not all(re.fullmatch("[!-~]{1,255}", text) for text in login):
-        raise ResourceError(f"{variable}.iscsi: set both user and password, in ASCII without blanks, or neither.")
-
-
 def rescan() -> None:
     """Look for new LUNs."""
     for kind in ("fc_host", "iscsi_host"):
@@ -71,7 +57,8 @@ class SanAccess(Resource):
     def expand(self, items: list[Object]) -> list[Object]:
         """Check the settings before they are used."""
         for item in items:
-            check(item)
+            if found := [f"storage_pools.{item['name']}.{fault}" for fault in faults(item)]:
+                raise ResourceError("\n".join(found))
         wwids = [wwid for item in items for wwid in item["wwids"]]
         if twice := sorted({wwid for wwid in wwids if wwids.count(wwid) > 1}):
             raise ResourceError(f"storage_pools has the LUN {twice[0]} twice; a LUN belongs to one pool.")

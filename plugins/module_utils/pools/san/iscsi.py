@@ -15,7 +15,7 @@ from pathlib import Path
 from ansible_collections.cairn.hci.plugins.module_utils.command import run
 from ansible_collections.cairn.hci.plugins.module_utils.config_file import write_atomically
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import in_brackets
+from ansible_collections.cairn.hci.plugins.module_utils.units import in_brackets, is_host
 
 # Debian 13 has the first, Debian 12 the second.
 DATABASES = (Path("/var/lib/iscsi/nodes"), Path("/etc/iscsi/nodes"))
@@ -54,9 +54,12 @@ def portals(iscsi: Object | None) -> list[Portal]:
     found = []
     for text in (iscsi or {}).get("portals", []):
         match = re.fullmatch(r"(?:(\w[\w.-]*)|\[([0-9a-fA-F:.]+)\])(?::(\d{1,5}))?|([0-9a-fA-F:.]+)", text, re.ASCII)
-        if not match or not 0 < int(match[3] or PORT) < 1 << 16:
-            raise ResourceError(f"{text!r} is not a portal; write ADDRESS or ADDRESS:PORT.")
-        found.append(Portal((iscsi or {})["target"], match[1] or match[2] or match[4], int(match[3] or PORT)))
+        host, port = (match[1] or match[2] or match[4], int(match[3] or PORT)) if match else ("", 0)
+        if not is_host(host) or not 0 < port < 1 << 16:
+            raise ResourceError(
+                f"{text!r} is invalid; write ADDRESS or ADDRESS:PORT, without leading zeros or a group tag (,1)."
+            )
+        found.append(Portal((iscsi or {})["target"], host, port))
     return found
 
 

@@ -19,7 +19,11 @@ from .conftest import GIB, Change, World, both, device, domain, put
 FAST = {"kind": "local", "devices": ["/dev/disk/by-id/ata-FAST"]}
 NAS = {"kind": "nfs", "server": "192.0.2.5", "path": "/srv/vms"}
 ISCSI = {"portals": ["192.0.2.6", "[2001:db8::6]:3260"], "target": "iqn.2026-01.com.example:vms"}
-SAN = {"kind": "san", "wwids": ["36001405abc"], "iscsi": ISCSI | {"user": "cairn", "password": "Chap-secret"}}
+SAN = {
+    "kind": "san",
+    "wwids": ["36001405abc0000000000000000000000"],
+    "iscsi": ISCSI | {"user": "cairn", "password": "Chap-secret"},
+}
 POOLS = {"fast": FAST, "nas": NAS, "san": SAN}
 
 
@@ -96,18 +100,37 @@ REFUSED: list[tuple[Change, str]] = [
     (pool("again", NAS | {"path": "/srv/vms/"}), "overlaps the share of the pool"),
     (pool("again", NAS | {"path": "/srv/vms/inner"}), "overlaps the share of the pool"),
     (pool("again", NAS | {"path": "//srv"}), "overlaps the share of the pool"),
-    (pool("again", SAN), "36001405abc is already in the pool san"),
+    (pool("again", SAN), "36001405abc0000000000000000000000 is already in the pool san"),
     (pool("san", SAN | {"wipe": ["lun@c0ffee"]}), "storage_pools.san.wipe has no meaning for a pool of the kind san"),
     *(
         (pool("san", SAN | {"wwids": [wwid]}), f"storage_pools.san.wwids: '{wwid}' is invalid")
-        for wwid in ("/dev/sdb", "naa.624a9370ab", "0x624a9370ab", "3624A9370AB", "624a9370ab", "mpatha")
+        for wwid in (
+            "/dev/sdb",
+            "naa.624a9370ab",
+            "0x624a9370ab",
+            "3624A9370AB",
+            "624a9370ab",
+            "mpatha",
+            "36001405a1b2",
+        )
     ),
+    *(
+        (pool("san", SAN | {"iscsi": ISCSI | {"portals": [portal]}}), f"iscsi.portals: '{portal}' is invalid")
+        for portal in ("1", "192.168.010.020", "0x7f.1", "192.0.2.6:3260,1", "192.0.2.6:0")
+    ),
+    (pool("nas", NAS | {"server": "192.168.010.020"}), "storage_pools.nas.server: '192.168.010.020' is not a name"),
+    (pool("san", SAN | {"iscsi": ISCSI | {"user": "cairn", "password": "two words"}}), "ASCII without blanks"),
     (pool("san", SAN | {"iscsi": ISCSI | {"user": "cairn"}}), "CHAP needs both user and password"),
     (pool("san", SAN | {"iscsi": ISCSI | {"portals": []}}), "storage_pools.san.iscsi.portals is empty"),
     (pool("fast", FAST | {"wipe": ["ata-FAST"]}), "a disk's name alone could erase later data"),
     (pool("fast", FAST | {"devices": ["/dev/nvme*"]}), "Ceph takes /dev/disk/by-id/nvme-disk1, too"),
     (
-        put("facts", "node1", "osd_devices", [device("lun", aliases=["/dev/disk/by-id/wwn-0x6001405abc"])]),
+        put(
+            "facts",
+            "node1",
+            "osd_devices",
+            [device("lun", aliases=["/dev/disk/by-id/wwn-0x6001405abc0000000000000000000000"])],
+        ),
         "storage_pools.san: Ceph takes /dev/disk/by-id/nvme-lun, too",
     ),
     (put("hosts", "node2", "storage_pools", {"san": SAN}), "storage_pools.nas differs between node1 and node2"),

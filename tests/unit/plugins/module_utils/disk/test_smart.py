@@ -95,6 +95,8 @@ def test_errors(report, errors):
         (GOOD | {"power_on_time": {"hours": 5}}, {"state": "good", "hours": 5}),
         (GOOD | {"temperature": {"current": 0}}, {"temperature": None}),
         ({"smart_status": {"passed": False}}, {"state": "failing"}),
+        ({"smart_status": {"passed": False, "nvme": {"value": 2}}}, {"state": "good"}),
+        ({"smart_status": {"passed": False, "nvme": {"value": 6}}}, {"state": "failing"}),
         (sata((184, "End-to-End_Error", 90, 10), failed="now"), {"state": "failing"}),
         (sata((184, "End-to-End_Error", 100, 0), failed="past"), {"state": "good"}),
         (sata((190, "Airflow_Temperature_Cel", 44, 56), failed="now"), {"state": "good"}),

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import json
+import random
 import subprocess
+from contextlib import suppress
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.image import packed, serve
+from ansible_collections.cairn.hci.plugins.module_utils.image import packed, serve, vmx
 from ansible_collections.cairn.hci.plugins.module_utils.image.appliance import read_machine
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import foreign
@@ -148,3 +150,51 @@ def test_a_vm_that_runs_is_refused(tmp_path):
     (tmp_path / "a.vmx.lck").mkdir()
     with pytest.raises(ResourceError, match="is in use"):
         machine(tmp_path)
+
+
+SECOND = 'nvme0:0.present = "TRUE"  # for the database\nnvme0:0.fileName = a.vmdk # the same file\n'
+HOST_CD = 'scsi0:2.present = "TRUE"\nscsi0:2.deviceType = "scsi-passthru"\nscsi0:2.fileName = "/vmfs/devices/cdrom/x"\n'
+
+
+def test_remarks_empty_values_and_the_hosts_devices(tmp_path):
+    more = f'annotation =\n{SECOND}{HOST_CD}usb:1.speed = "2"\nvtpm.present = "TRUE"\nencryption.keySafe = "k"\n'
+    found = machine(tmp_path, more)
+    assert (len(found["disks"]), found["tpm"]) == (2, True)
+    assert [word for word in ("boot_disk", "usb:") if word in " ".join(found["notes"])] == ["boot_disk"]
+
+
+def test_large_sectors_are_refused(tmp_path):
+    with pytest.raises(ResourceError, match="sectors of more than 512"):
+        machine(tmp_path, descriptor=f'{FLAT}ddb.logicalSectorSize = "4096"\n')
+
+
+def test_a_korean_file():
+    assert "창고" in vmx.text_of('.encoding = "windows-949-2000"\ndisplayName = "창고"'.encode("cp949"))
+
+
+def test_each_line_is_read_by_itself():
+    dice = random.Random(103)
+    for _round in range(300):
+        wanted = {f"key{number}": "".join(dice.choices("a b#=", k=dice.randrange(6))) for number in range(6)}
+        lines = [
+            dice.choice(("", " ", "\t")) + key + dice.choice(("=", " = ")) + (f'"{value}"' if value else "")
+            for key, value in wanted.items()
+        ]
+        ends = ("\n", "\r\n", ' # "a" = "b"\n', "\n\n")
+        assert vmx.settings("".join(line + dice.choice(ends) for line in lines)) == wanted
+
+
+def test_damaged_files_give_a_machine_or_a_sentence(tmp_path):
+    dice, read = random.Random(103), 0
+
+    def damaged(text):
+        at = dice.randrange(len(text))
+        return text[:at] + "".join(dice.choices('"=#\n 0|:-', k=dice.randrange(4))) + text[at + dice.randrange(9) :]
+
+    machine(tmp_path)
+    for _round in range(300):
+        (tmp_path / "a.vmx").write_bytes(damaged(VMX).encode("cp1252"))
+        (tmp_path / "a.vmdk").write_text(f"# Disk DescriptorFile\n{dice.choice((FLAT, damaged(FLAT)))}")
+        with suppress(ResourceError):
+            read += all(disk["size"] <= MIB for disk in read_machine(str(tmp_path / "a.vmx"))["disks"])
+    assert 100 < read < 300

@@ -12,7 +12,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.network import evpn
     ("summary", "down"),
     [
         ("", None),
-        ("{}", []),
+        ("{}", None),
         ('{"peers": {"10.0.0.2": {"state": "Established", "desc": "node2"}}}', []),
         ('{"peers": {"10.0.0.2": {"state": "Idle", "desc": "node2"}, "::9": {"state": "Active"}}}', ["::9", "node2"]),
     ],

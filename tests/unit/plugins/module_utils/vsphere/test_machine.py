@@ -18,6 +18,7 @@ def group(name, vlan):
     return {
         "self": vim.dvs.DistributedVirtualPortgroup(name),
         "name": name.upper(),
+        "key": name,
         "config.defaultPortConfig": setting,
     }
 
@@ -30,7 +31,8 @@ THINGS = {
     "europe": {"self": vim.Folder("europe"), "name": "Europe", "parent": vim.Folder("root")},
     "root": {"self": vim.Folder("root"), "name": "Datacenters"},
     "vsan": {"self": vim.Datastore("vsan"), "name": "vsanDatastore", "summary.type": "vsan"},
-    "dmz": group("dmz", SWITCH.VlanIdSpec(vlanId=30)),
+    "array": {"self": vim.Datastore("array"), "name": "Array [fast] 2"},
+    "restored": group("dmz", SWITCH.VlanIdSpec(vlanId=30)),
     "trunk": group("trunk", SWITCH.TrunkVlanSpec()),
 }
 ESXI = {"config.network.portgroup": [vim.host.PortGroup(spec=vim.host.PortGroup.Specification(name="LAN", vlanId=20))]}
@@ -125,3 +127,21 @@ def test_networks_and_other_devices():
 def test_refusals(devices, properties, said):
     (refusal,) = machine(*devices, **properties)["refusals"]
     assert said in refusal
+
+
+def test_ide_comes_first_and_a_guess_is_named():
+    system = disk(3000, fileName="[Array [fast] 2] web/b.vmdk", datastore=vim.Datastore("array"))
+    system.controllerKey = 200
+    found = machine(disk(), system, DEVICE.VirtualIDEController(key=200))
+    assert [(one["datastore"], one["file"]) for one in found["disks"]] == [
+        ("Array [fast] 2", "web/b.vmdk"),
+        ("ssd 1", "web/a.vmdk"),
+    ]
+    assert "boot_disk" in found["notes"][-1]
+
+
+def test_no_vlan_is_lost_in_silence(monkeypatch):
+    card = DEVICE.VirtualE1000(key=4000, macAddress="a", backing=CARD.NetworkBackingInfo(deviceName="Other"))
+    assert "VLAN of its network 'Other' is unknown" in machine(disk(), card)["notes"][-1]
+    monkeypatch.setitem(ESXI, "unreadable", list(HOST))
+    assert "permission to read its host" in machine(disk(), card)["refusals"][0]

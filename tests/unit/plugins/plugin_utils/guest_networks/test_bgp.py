@@ -59,7 +59,10 @@ def test_a_node_is_no_neighbor(evpn):
     assert evpn.errors() == [f"network_evpn.neighbors: {address} is node2; list only machines outside."]
 
 
-@pytest.mark.parametrize("target", ["100", "65535:0", "70000:70000", "1:4294967296", "1:2\n exit", "65010:100"])
+@pytest.mark.parametrize(
+    "target",
+    ["100", "65535:0", "70000:70000", "1:4294967296", "1:2\n exit", "65010:100", "192.0.2.1:65536", "192.0.02.1:1"],
+)
 def test_wrong_route_targets(evpn, target):
     evpn.nodes["network_overlays"]["red"] |= {"evpn": True, "route_target": target}
     (found,) = evpn.errors()
@@ -85,3 +88,8 @@ def test_one_frr_has_one_number_and_one_session_with_an_address(evpn):
         "network_evpn.asn is 65010, but network_bgp.asn is 1; make them equal.",
         "network_evpn.neighbors: 192.0.2.1 is in network_bgp, too; use another of its addresses for one of them.",
     ]
+
+
+def test_a_route_target_may_have_an_address(evpn):
+    evpn.nodes["network_overlays"]["red"] |= {"evpn": True, "route_target": "192.0.2.250:100"}
+    assert "192.0.2.250:100" in str(evpn.plan())
