@@ -315,7 +315,7 @@ first:
   - {what: the hardware of new VMs, run: ["test-disks:hardware"], paths: ["plugins/*/{secure_boot*,*/secure_boot.py,*/hardware.py}"]}
   - what: guests without cloud-init
     run: ["test-disks:guests"]
-    paths: ["plugins/*/{agent/tpm.py,vm/foreign*,vm_rename.py}", playbooks/vm/rename.yml]
+    paths: ["plugins/*/{agent/*tpm.py,vm/foreign*,vm_rename.py}", playbooks/vm/rename.yml]
   - what: snapshots, clones, imports and exports
     run: ["test-disks:disks"]
     paths:

@@ -1,4 +1,15 @@
 ---
+breaking_changes:
+  - >-
+    vm - A clone or a restored copy of a VM without ``vm_image`` starts with its network cables unplugged, because it has the addresses and the name of its
+    original. Set ``link: true`` in its ``vm_nics`` to connect it. Existing copies stay connected; give them ``link: true``, or delete their ``vm_from``,
+    so that they also are when they are defined anew.
+bugfixes:
+  - >-
+    vm - The TPM of a VM with ``vm_node`` or ``vm_ha: false``, or in a cluster without Pacemaker, was in no snapshot, backup or clone, and was lost with
+    its node. ``site.yml`` now saves it to the cluster, without a restart. Back these VMs up again afterwards.
+  - backup - Wrong settings, such as another ``backup_password``, replaced the working ones, and stopped all backups. They are now tried first.
+  - backup - A VM that was still fetching its disks lost the rest of them when ``backup_repository`` was changed or removed. That is now refused.
 removed_features:
   - >-
     The deprecated ``_info`` modules are gone. For ``ceph_mgr_info`` and ``ceph_mon_info``, use ``ceph_info``; for ``ceph_osd_info``,

@@ -160,6 +160,13 @@
     enabled: false
   when: ansible_facts.cairn_node.services['cairn-stored.service'].enabled
 
+- name: Stop cairn-tpm
+  ansible.builtin.systemd_service:
+    name: cairn-tpm.service
+    state: stopped
+    enabled: false
+  when: ansible_facts.cairn_node.services['cairn-tpm.service'].enabled
+
 - name: Remove the images, and the copies of seeds and UEFI variables
   ansible.builtin.file:
     path: "{{ item }}"

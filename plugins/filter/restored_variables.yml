@@ -6,6 +6,7 @@ DOCUMENTATION:
   author: The cairn.hci authors (!UNKNOWN)
   description:
     - Returns the variables that a VM had in the inventory when it was backed up. If it gets another name, it doesn't get the old addresses.
+    - The interfaces of such a copy are unplugged unless it has a C(vm_image), because only cloud-init makes it a new machine.
   positional: vm, name, connected
   options:
     _input:

@@ -85,7 +85,8 @@ def proxy_command(hostvars: Mapping[str, Mapping[str, Any]], nodes: Iterable[str
 def restored_variables(variables: dict[str, Any], vm: str, name: str, connected: bool = True) -> dict[str, Any]:
     """Return the variables of a VM that is restored from the backup of another one, or of itself.
 
-    A copy with another name gets addresses of its own. Unless `connected`, it has no interfaces.
+    A copy with another name gets addresses of its own. Without cloud-init, it would still use the old ones, so its
+    cables are unplugged. Unless `connected`, it has no interfaces.
     """
     found = {
         key: value
@@ -98,6 +99,7 @@ def restored_variables(variables: dict[str, Any], vm: str, name: str, connected:
         if "vm_nics" in found:
             found["vm_nics"] = [
                 {key: value for key, value in nic.items() if key not in UNIQUE or (key, value) == ("address", "dhcp")}
+                | ({} if found.get("vm_image") else {"link": False})
                 for nic in found["vm_nics"]
             ]
     if not connected:

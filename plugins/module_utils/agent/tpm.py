@@ -4,8 +4,8 @@
 """Carry the state of a VM's TPM to the cluster, and from there to the node on which the VM starts.
 
 It may hold the keys of the VM's disks. swtpm writes it to a folder on the node; a live migration takes it along, but
-after the loss of the node, it would be gone. So the resource agent runs this whenever the state has changed. In the
-cluster, it is the volume VM.tpm in the home: a line with the length, then the content of swtpm's file.
+after the loss of the node, it would be gone. So the resource agent, or bound_tpm.py, runs this whenever the state has
+changed. In the cluster, it is the volume VM.tpm in the home: a line with the length, then swtpm's file.
 """
 
 from __future__ import annotations
@@ -26,6 +26,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.basics import say, setti
 
 FOLDERS = Path("/var/lib/libvirt/swtpm")
 STATE, SAVED = "tpm2/tpm2-00.permall", "saved"
+# Names the pool of the images, also without Pacemaker. The role libvirt writes it.
+HOME = Path("/usr/local/lib/cairn/tpm.pool")
+REPLACED = "replaced.permall"
 # Seconds for each operation of the storage. The agent's monitor waits for a save, and tries again.
 SAVE_SECONDS, FETCH_SECONDS = 10, 40
 MARK = b"cairn-tpm "
@@ -35,6 +38,10 @@ PACKAGE = "ansible_collections.cairn.hci.plugins.module_utils"
 
 class Failure(Exception):
     """Why the state could not be saved or fetched."""
+
+
+class NoImage(Failure):
+    """The cluster has no place for the state."""
 
 
 @contextmanager
@@ -54,12 +61,12 @@ def stored_image(pool: str, name: str, seconds: int) -> Iterator[Any]:
 @contextmanager
 def image(name: str, seconds: int) -> Iterator[Any]:
     """Open the image that has the state of a VM's TPM. A single write is atomic."""
-    pool = settings()["pool"]
+    pool = HOME.read_text(encoding="utf-8").strip() if HOME.exists() else settings()["pool"]
     try:
         with (stored_image if etcd.in_use() else uncached_image)(pool, f"{name}.tpm", seconds) as found:
             yield found
     except FileNotFoundError as error:
-        raise Failure(f"there is no image {pool}/{name}.tpm for the state of the TPM; run site.yml") from error
+        raise NoImage(f"there is no image {pool}/{name}.tpm for the state of the TPM; run site.yml") from error
 
 
 def pack(state: bytes) -> bytes:
@@ -93,6 +100,12 @@ def note(folder: Path, state: bytes, changed: int) -> None:
     os.utime(folder / SAVED, ns=(changed, changed))
 
 
+def is_unsaved(folder: Path) -> bool:
+    """Whether this node has a state that has changed since it was saved or fetched."""
+    file, saved = folder / STATE, folder / SAVED
+    return file.exists() and not (saved.exists() and saved.stat().st_mtime_ns == file.stat().st_mtime_ns)
+
+
 def digest(state: bytes) -> str:
     """Return the SHA-256 of a state."""
     return hashlib.sha256(state).hexdigest()
@@ -102,13 +115,20 @@ def fetch(name: str, folder: Path) -> None:
     """Replace what this node has from an earlier time. libvirt creates a new TPM only if there is no state at all."""
     with image(name, FETCH_SECONDS) as found:
         state = unpack(found.read(0, found.size()))
+    if state is None:
+        # The image is new, or was rolled back. The node's state, if any, must be saved again.
+        (folder / SAVED).unlink(missing_ok=True)
+        return
     # If nobody has saved one since this node did, the node's own is the same or newer.
-    if state is None or ((folder / SAVED).exists() and (folder / SAVED).read_text(encoding="utf-8") == digest(state)):
+    if (folder / SAVED).exists() and (folder / SAVED).read_text(encoding="utf-8") == digest(state):
         return
     file = folder / STATE
     # libvirt gives both to swtpm's user.
     file.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
     folder.chmod(0o711)
+    if is_unsaved(folder):
+        # No other copy of it exists.
+        file.replace(folder / REPLACED)
     new = file.with_name("fetched")
     new.touch(mode=0o600)
     new.write_bytes(state)

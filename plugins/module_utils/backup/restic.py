@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import quote, urlsplit
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings, require_repository
+from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import KEY_FILE, Settings, require_repository
 from ansible_collections.cairn.hci.plugins.module_utils.command import start
 from ansible_collections.cairn.hci.plugins.module_utils.formats import understood
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -31,7 +31,7 @@ HOST = "cluster"
 REQUESTED = "requested"
 # That of a backup that was made while the inventory didn't have its VM.
 UNDECLARED = "undeclared"
-KEY, CERTIFICATE, KNOWN_HOSTS = "/etc/cairn/backup.key", "/etc/cairn/backup.pem", "/etc/cairn/backup.known_hosts"
+KNOWN_HOSTS = "/etc/cairn/backup.known_hosts"
 # Where an NFS repository is mounted, for restic alone: the mount vanishes with it. A server that is gone is an error.
 MOUNTED = "/run/cairn/repository"
 WITH_NFS = (
@@ -92,14 +92,14 @@ def explain(words: str) -> str:
     return next((reason for pattern, reason in REASONS if re.search(pattern, said, re.IGNORECASE)), "")
 
 
-def ssh_command(repository: str) -> str:
+def ssh_command(repository: str, key: str = KEY_FILE) -> str:
     """Return the command with which restic reaches an SFTP server; the key is the settings' or root's own."""
     if repository.startswith("sftp://"):
         url = urlsplit(repository)
         target, port = url.netloc.rpartition(":")[0] if url.port else url.netloc, url.port or 22
     else:
         target, port = repository.split(":")[1], 22
-    identity = f"-i {KEY} " if os.path.exists(KEY) else ""
+    identity = f"-i {key} " if os.path.exists(key) else ""
     options = f"-oBatchMode=yes -oStrictHostKeyChecking=accept-new -oUserKnownHostsFile={KNOWN_HOSTS}"
     return f"ssh {identity}{options} -oConnectTimeout=20 -oServerAliveInterval=20 -p {port} {target} -s sftp"
 
@@ -145,9 +145,9 @@ class Restic:
         """Return the command line of restic; the environment has the secrets."""
         command = ["restic", *words, *([] if self.settings.cached else ["--no-cache"])]
         if self.repository.startswith("sftp:"):
-            command += ["-o", f"sftp.command={ssh_command(self.repository)}"]
-        if Path(CERTIFICATE).exists():
-            command += ["--cacert", CERTIFICATE]
+            command += ["-o", f"sftp.command={ssh_command(self.repository, self.settings.key_file)}"]
+        if Path(self.settings.certificate_file).exists():
+            command += ["--cacert", self.settings.certificate_file]
         nfs = self.repository.removeprefix("nfs:")
         return command if nfs == self.repository else [*WITH_NFS, nfs, MOUNTED, *command]
 

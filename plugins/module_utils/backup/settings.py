@@ -17,6 +17,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInsta
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 
 FILE = Path("/etc/cairn/backup.json")
+KEY_FILE = "/etc/cairn/backup.key"
+CERTIFICATE_FILE = "/etc/cairn/backup.pem"
 
 
 @dataclass(frozen=True)
@@ -43,6 +45,8 @@ class Settings:
     memory: int = 0
     cache: str | None = None
     cached: bool = True
+    key_file: str = KEY_FILE
+    certificate_file: str = CERTIFICATE_FILE
 
     def scheduled(self) -> set[str]:
         """Return the VMs that are backed up regularly."""

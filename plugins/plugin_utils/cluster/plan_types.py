@@ -282,6 +282,7 @@ class VmSummary(TypedDict):
     address: str | None  # ansible_host, if that is an address
     defined_on: list[str]  # the nodes that have its domain now
     runs: bool  # it runs or is paused now
+    unplugged: bool  # it is a copy without cloud-init, and the inventory doesn't plug its cables in
     away: str | None  # the second cluster, if the VM belongs to that now
     changes: list[str]  # memory and vcpus, if they differ from its domain's
     lost: list[str]  # the volumes that it has had, and that no pool has any more

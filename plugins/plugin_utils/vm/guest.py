@@ -18,6 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import nearest, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import disk_pools
 
 # What vm_os chooses, unless the inventory sets it.
 SYSTEMS: dict[str, Object] = {
@@ -69,7 +70,7 @@ def state_images(vm: Machine, inventory: Inventory, pool: str, there: Set[str], 
         source = VARIABLES[bool(setting(vm, "vm_secure_boot"))]
         image = {"name": f"{vm.name}.{NVRAM}", "pool": pool, "size": NVRAM_SIZE}
         found.append(image | {"source": source, "format": "raw"})
-    if setting(vm, "vm_tpm") and protected(vm, inventory):
+    if setting(vm, "vm_tpm"):
         found.append({"name": f"{vm.name}.{TPM}", "pool": pool, "size": TPM_SIZE})
     return found
 
@@ -126,29 +127,17 @@ def _check_pages(vm: Machine, there: dict[str, Object]) -> Iterator[str]:
 
 def _check_tpm(vm: Machine, there: dict[str, Object], inventory: Inventory) -> Iterator[str]:
     """Check that a VM that leaves its node doesn't leave its TPM behind, which may hold the keys of its disks."""
-    if not setting(vm, "vm_tpm"):
+    if not setting(vm, "vm_tpm") or disk_pools(vm, {"name": TPM}, inventory):
         return
     for node, domain in there.items():
-        folder = f"/var/lib/libvirt/swtpm/{domain['uuid']}"
         if vm.get("vm_node") and vm.get("vm_node") != node and not domain["active"]:
             yield mistake(
                 "vm_node",
-                f"vm_node: its TPM is on {node}, and may hold the keys of its disks; copy {folder} to "
-                f"{vm.get('vm_node')}, and define it there from 'virsh dumpxml --security-info {vm.name}', which has "
-                f"its UUID. Then run 'virsh undefine --keep-nvram --keep-tpm {vm.name}' on {node}.",
+                f"vm_node: its TPM is only on {node}, and may hold the keys of its disks; run site.yml with "
+                f"vm_node: {node} first, which saves it to the cluster.",
             )
         elif protected(vm, inventory) and not domain["active"]:
             yield f"its TPM is only on {node}, where it is off; start it there first ('virsh start {vm.name}')."
-
-
-def check_saved_tpm(vm: Machine, there: dict[str, Object], saved: bool, inventory: Inventory) -> Iterator[str]:
-    """Check that a VM doesn't start without the TPM that is `saved` in the cluster, which only Pacemaker fetches."""
-    starts = not there and not protected(vm, inventory) and vm.get("vm_power") != "stopped"
-    if saved and starts and setting(vm, "vm_tpm"):
-        yield (
-            "its TPM is only in the cluster, and may hold the keys of its disks; run site.yml with vm_power: stopped, "
-            f"then 'python3 /usr/local/lib/cairn/tpm.py fetch {vm.name} $(virsh domuuid {vm.name})' on its node."
-        )
 
 
 def _check_nodes(inventory: Inventory, names: frozenset[str], *wishes: Any) -> list[str]:

@@ -35,12 +35,11 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.notations import mac_address
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import cloud_init, guest, macs, naming, trunks
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm import cloud_init, copies, guest, macs, naming, trunks
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import (
     check_disks,
     check_missing,
     check_pools,
-    disk_pools,
     is_copied,
     known_images,
     written_disks,
@@ -87,6 +86,7 @@ def _nics(vm: Machine, networks: VmNetworks) -> list[Object]:
     """Work out the interfaces of a VM."""
     found: list[Object] = []
     names = nic_names(vm.get("vm_nics"))
+    unplugged = copies.starts_unplugged(vm, networks.inventory)
     for number, nic in enumerate(vm.get("vm_nics")):
         seen = _seen_by(nic, networks)
         unknown = seen.cidr is None and not nic.get("vlan") and not networks.inventory.answered()
@@ -103,7 +103,8 @@ def _nics(vm: Machine, networks: VmNetworks) -> list[Object]:
         found.append(
             {
                 "name": names[number],
-                **{key: nic.get(key) for key in ("network", "vlan", "queues", "model", "link", "floating")},
+                **{key: nic.get(key) for key in ("network", "vlan", "queues", "model", "floating")},
+                "link": False if nic.get("link") is None and unplugged else nic.get("link"),
                 "vlans": trunks.tagged(nic, f"vm_nics[{number}]"),
                 "groups": nic.get("groups") or [],
                 "mac": mac,
@@ -295,6 +296,8 @@ def check(inventory: Inventory, networks: VmNetworks, problems: Problems, bad: s
         if nodes:
             among[vm.name] = nodes
             used += [(vm.name, nic) for nic in attempt(problems, vm.name, vm_nics, vm, networks) or []]
+        if copies.starts_unplugged(vm, inventory):
+            problems.warn(vm.name, copies.UNPLUGGED)
         problems.extend(vm.name, _check_vm(vm, places[vm.name], nodes, inventory))
     _check_addresses(inventory, used, networks, problems)
     _check_name_servers(inventory, used, {name for name, there in places.items() if there}, problems)
@@ -312,7 +315,6 @@ def _check_vm(vm: Machine, there: dict[str, Object], nodes: frozenset[str], inve
     yield from _check_login(vm, inventory)
     yield from _check_cpu(vm, there, nodes, inventory)
     yield from guest.check(vm, there, nodes, inventory)
-    yield from guest.check_saved_tpm(vm, there, bool(disk_pools(vm, {"name": guest.TPM}, inventory)), inventory)
 
 
 def _check_origin(vm: Machine, inventory: Inventory) -> Iterator[str]:

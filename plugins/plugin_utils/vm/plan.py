@@ -26,6 +26,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types impor
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import (
     cloud_init,
+    copies,
     guest,
     past,
     relocation,
@@ -505,6 +506,7 @@ class VmPlan:
             "address": str(vm.address) if vm.address else None,
             "defined_on": sorted(there),
             "runs": self.runs(vm),
+            "unplugged": copies.may_be_unplugged(vm, self.inventory),
             "away": self.inventory.away.get(vm.name),
             "changes": self.changes(vm),
             "lost": lost_volumes(vm.name, self.inventory),

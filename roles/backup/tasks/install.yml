@@ -4,6 +4,14 @@
     name: cairn.hci.cairn
     tasks_from: library
 
+- name: Install the command cairn-backup
+  cairn.hci.config_file:
+    files: "{{ backup_command_files }}"
+
+- name: Try new settings before they replace the working ones
+  ansible.builtin.include_tasks: try.yml
+  when: backup_wanted and not backup_opened and not ansible_check_mode
+
 - name: Configure the programs
   cairn.hci.config_file:
     files: "{{ backup_files }}"

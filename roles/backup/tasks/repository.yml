@@ -17,6 +17,11 @@
     ansible_pipelining: true
   when: not backup_inventory_there
 
-- name: Open the repository
-  ansible.builtin.include_tasks: open.yml
+# Otherwise, the next run would try again.
+- name: Record that the repository works
+  cairn.hci.config_file:
+    path: /etc/cairn/backup.opened
+    secret: "{{ backup_access }}"
+  vars:
+    ansible_pipelining: true
   when: not backup_opened and not ansible_check_mode

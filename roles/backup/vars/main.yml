@@ -26,10 +26,14 @@ backup_inventory_there: >-
   {{ inventory_dir is not string
      or backup_digests['/usr/local/lib/cairn/inventory.sha256'] | default('') == (backup_digest_key ~ backup_inventory.sha256) | hash('sha256') }}
 # What it takes to open the repository, and whether this node has done so.
-backup_access: >-
-  {{ [lookup('cairn.hci.checked', 'backup_repository'), lookup('cairn.hci.checked', 'backup_password'), lookup('cairn.hci.checked', 'backup_environment'),
-      lookup('cairn.hci.checked', 'backup_ssh_key', default=''), lookup('cairn.hci.checked', 'backup_certificate', default=''),
-      lookup('cairn.hci.checked', 'backup_cache')] | to_json | hash('sha256') }}
+backup_trial:
+  repository: "{{ lookup('cairn.hci.checked', 'backup_repository') }}"
+  password: "{{ lookup('cairn.hci.checked', 'backup_password') }}"
+  environment: "{{ lookup('cairn.hci.checked', 'backup_environment') }}"
+  key: "{{ lookup('cairn.hci.checked', 'backup_ssh_key', default='') }}"
+  certificate: "{{ lookup('cairn.hci.checked', 'backup_certificate', default='') }}"
+  cache: "{{ lookup('cairn.hci.checked', 'backup_cache') }}"
+backup_access: "{{ backup_trial.values() | list | to_json | hash('sha256') }}"
 backup_opened: "{{ backup_digests['/etc/cairn/backup.opened'] | default('') == (backup_digest_key ~ backup_access) | hash('sha256') }}"
 backup_ids: >-
   {{ ansible_play_hosts | map('extract', hostvars) | selectattr('_backup_opened.stdout', 'defined') | map(attribute='_backup_opened.stdout')
@@ -53,10 +57,11 @@ backup_settings:
 # Between apostrophes, Ansible takes it for a backslash and an n.
 backup_newline: "\n"
 
+backup_command_files:
+  - {path: /usr/local/sbin/cairn-backup, mode: "0755", content: "{{ 'agent.cairn_backup' | cairn.hci.launcher }}"}
+  - {path: /usr/local/share/man/man8/cairn-backup.8, content: "{{ lookup('ansible.builtin.file', 'cairn-backup.8', rstrip=false) }}"}
 backup_files: >-
-  {{ [{'path': '/usr/local/sbin/cairn-backup', 'mode': '0755', 'content': 'agent.cairn_backup' | cairn.hci.launcher},
-      {'path': '/usr/local/share/man/man8/cairn-backup.8', 'content': lookup('ansible.builtin.file', 'cairn-backup.8', rstrip=false)},
-      {'path': '/etc/cairn/backup.json', 'secret': backup_settings | to_json(sort_keys=true) ~ backup_newline}]
+  {{ [{'path': '/etc/cairn/backup.json', 'secret': backup_settings | to_json(sort_keys=true) ~ backup_newline}]
      + backup_secret_files + backup_unit_files }}
 backup_secret_files: >-
   {{ [{'path': '/etc/cairn/backup.key', 'secret': lookup('cairn.hci.checked', 'backup_ssh_key', default='') | trim ~ backup_newline},

@@ -33,6 +33,9 @@
 - name: Restart libvirt if its configuration has changed
   ansible.builtin.meta: flush_handlers
 
+- name: Keep the TPMs of this node's VMs in the cluster
+  ansible.builtin.import_tasks: tpm.yml
+
 # libvirt only allows it to a guest that starts with a virtio interface. It reads the rule when it plugs one in.
 - name: Let AppArmor allow vhost-net to all guests
   ansible.builtin.lineinfile:

@@ -24,10 +24,11 @@ _verify_wait: >-
   {{ 0 if _verify_ran and lookup('cairn.hci.checked', 'vm_restart') != 'allowed' else
      lookup('cairn.hci.checked', 'vm_wait', default=0 if _verify_closed else 600) }}
 _verify_closed: >-
-  {{ lookup('cairn.hci.checked', 'vm_cdroms') is truthy or lookup('cairn.hci.checked', 'vm_os') == 'windows' or _verify_foreign
+  {{ lookup('cairn.hci.checked', 'vm_cdroms') is truthy or lookup('cairn.hci.checked', 'vm_os') == 'windows' or _verify_foreign or _verify_unplugged
      or _verify_nics | map(attribute='network', default='') is subset(_verify_alone) and _verify_nics | selectattr('floating', 'defined') | length == 0 }}
 _verify_nics: "{{ lookup('cairn.hci.checked', 'vm_nics', default=[{}]) }}"
 _verify_ran: "{{ hostvars[groups['nodes'][0]].cairn_plan.vms[inventory_hostname].runs | default(false) }}"
+_verify_unplugged: "{{ hostvars[groups['nodes'][0]].cairn_plan.vms[inventory_hostname].unplugged | default(false) }}"
 # Neither cloud-init nor the inventory says how to reach it, as with an empty disk or an imported VM.
 _verify_foreign: "{{ not lookup('cairn.hci.checked', 'vm_image') and 'ansible_host' not in hostvars[inventory_hostname] }}"
 # Without the plugin isolated_vms, only the plan has its address.

@@ -109,7 +109,7 @@ argument_specs:
       vm_tpm:
         type: bool
         default: false
-        description: Whether the VM has a TPM 2.0. Its state follows the VM to any node, unless O(vm_node) or O(vm_ha=false) binds it to one.
+        description: Whether the VM has a TPM 2.0. Its state follows the VM to any node, and is in its snapshots, backups and clones.
       vm_hyperv:
         type: bool
         default: false
@@ -227,7 +227,8 @@ argument_specs:
             description: The model of the interface. The default is V(virtio). The others suit systems without its drivers, from new to old.
           link:
             type: bool
-            description: Whether the cable is plugged in. By default, a new interface is connected, and an existing one stays as it is.
+            description: Whether the cable is plugged in. By default, an existing interface stays as it is, and a new one is connected, except in a new copy
+              (O(vm_from)) of a VM without O(vm_image).
       vm_user:
         type: str
         description: The user that cloud-init creates, with sudo rights. The default is the VM's C(ansible_user), or else V(debian).

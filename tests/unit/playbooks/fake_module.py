@@ -57,6 +57,12 @@ class World:
         plan |= self.state.get("plan", {})
         return {"cairn_plan": plan | {"in_memory": self.state.get("in_memory", [])}}
 
+    def node_library(self) -> Object:
+        return {}
+
+    def config_file(self, **_options: Any) -> Object:
+        return {"files": []}
+
     def work_info(self, parts: list[str] | None = None, **_options: Any) -> Object:
         return {"work": parts or self.state.get("work", [])}
 

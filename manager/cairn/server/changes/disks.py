@@ -49,8 +49,7 @@ def images_of(declared: Declared, vm: str, stored: Collection[str] | None = None
     found = [f"{one.get('pool') or first}/{vm}.{name}" for one, name in zip(disks, disk_names(disks), strict=True)]
     if stored and any(image in stored for image in found):
         return found + [image for kind in STATES if (image := f"{home}/{vm}.{kind}") in stored]
-    moves = values["vm_ha"] and not values["vm_node"] and any(one["ha_enabled"] for one in declared.nodes.values())
-    has = {NVRAM: values["vm_firmware"] == "uefi", TPM: values["vm_tpm"] and moves}
+    has = {NVRAM: values["vm_firmware"] == "uefi", TPM: values["vm_tpm"]}
     return found + [f"{home}/{vm}.{kind}" for kind in STATES if has[kind]]
 
 

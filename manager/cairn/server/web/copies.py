@@ -59,6 +59,9 @@ def copy_of(source: str, declared: Declared, saved: Callable[[str], Saved], cloc
     groups = [name for name in declared.order.get(vm, []) if name != "all" and name not in VITAL]
     group = groups[-1] if groups else "vms"
     settings, left_out = {}, []
+    twin = not declared.vms[vm]["vm_image"]
+    if twin:
+        text += ". Without cloud-init, it has the same name and addresses, so it starts with its cables unplugged"
     for each in declared.settings(vm):
         if each.default or each.name in OWN or each.group in ("all", "vms", group):
             continue
@@ -66,15 +69,16 @@ def copy_of(source: str, declared: Declared, saved: Callable[[str], Saved], cloc
         if foreign or DEVICES.fullmatch(each.name) or any(HIDDEN in word for word in words_in(each.value)):
             left_out.append(label(each.name))
         else:
-            settings[each.name] = declared.lean(each.name, _value(each))
+            settings[each.name] = declared.lean(each.name, _value(each, twin=twin))
     return Copy(source, vm, f"{text}.", group, settings, left_out)
 
 
-def _value(setting: Setting) -> Any:
-    """Return the value for another VM."""
+def _value(setting: Setting, *, twin: bool) -> Any:
+    """Return the value for another VM. A `twin` has no cloud-init, which would give it other addresses."""
     if setting.name != "vm_nics" or not isinstance(setting.value, list):
         return setting.value
-    return [{key: value for key, value in nic.items() if key not in UNIQUE or value == "dhcp"} for nic in setting.value]
+    nics = [{key: value for key, value in nic.items() if key not in UNIQUE or value == "dhcp"} for nic in setting.value]
+    return [nic | {"link": False} for nic in nics] if twin else nics
 
 
 def _moment(point: str, there: Collection[Snapshot | Backup], vm: str, clock: Clock) -> str:

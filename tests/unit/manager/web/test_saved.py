@@ -80,6 +80,13 @@ def test_a_tenant_copies_only_their_own(visit: Visit, source: str, status: int) 
     assert "There is no VM db1" in visit("shop1").get("/new?source=db1@gone").text
 
 
+def test_a_copy_with_cloud_init_is_connected(bring: Bring) -> None:
+    declared = bring({"hosts": HOSTS.replace("{vm_vcpus: 2}", "{vm_image: debian-13}")}).declared()
+    copy = copy_of("web1", declared, there, CLOCK, whole=True)
+    assert copy.settings["vm_nics"] == [{"network": "lan"}, {"network": "lan"}]
+    assert "unplugged" not in copy.text
+
+
 def test_a_copy_shares_nothing_that_must_be_unique(bring: Bring) -> None:
     declared = bring({"hosts": HOSTS}).declared()
     copy = copy_of("web1@before-upgrade", declared, there, CLOCK, whole=True)
@@ -88,8 +95,9 @@ def test_a_copy_shares_nothing_that_must_be_unique(bring: Bring) -> None:
         "vm_memory": "4GiB",
         "vm_priority": 5,
         "vm_disks": [{"size": "20GiB"}, {"size": "40GiB", "iops": 500}],
-        "vm_nics": [{"network": "lan"}, {"network": "lan"}],
+        "vm_nics": [{"network": "lan", "link": False}, {"network": "lan", "link": False}],
     }
+    assert "starts with its cables unplugged" in copy.text
     assert copy.note == "Not copied: First-start settings (cloud-config) and PCI devices."
     assert "snapshot before-upgrade" in copy.text
     tenant = copy_of("web1", declared, there, CLOCK, whole=False)

@@ -17,8 +17,14 @@ OUTDATED = {"vm_from": "backup", "vm_images": {"debian-13": {"url": "https://exa
 
 
 def test_a_copy_gets_addresses_of_its_own() -> None:
-    assert restored_variables(OLD | OUTDATED, "web1", "web2") == {"vm_memory": "2GiB", "vm_nics": [{"network": "lan"}]}
+    copy = restored_variables(OLD | OUTDATED | {"vm_image": "debian-13"}, "web1", "web2")
+    assert copy == {"vm_image": "debian-13", "vm_memory": "2GiB", "vm_nics": [{"network": "lan"}]}
     assert restored_variables(OLD, "web1", "web2", connected=False)["vm_nics"] == []
+
+
+def test_a_copy_without_cloud_init_is_unplugged_whatever_its_original_is() -> None:
+    old = OLD | {"vm_nics": [{"network": "lan"}, {"network": "dmz", "link": True}]}
+    assert [nic["link"] for nic in restored_variables(old, "dc1", "dc2")["vm_nics"]] == [False, False]
 
 
 def test_a_lost_vm_gets_everything_back() -> None:

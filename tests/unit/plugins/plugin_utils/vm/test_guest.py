@@ -97,16 +97,19 @@ def test_a_vm_does_not_leave_its_tpm_behind(windows: dict[str, Any], world: Any)
     windows["vm_node"] = "node2"
     off = {"name": "web1", "uuid": UUID, "memory": 4 * 1024**3, "vcpus": 2, "active": False}
     world.facts["node1"]["domains"] = [off]
-    assert any(
-        f"its TPM is on node1, and may hold the keys of its disks; copy /var/lib/libvirt/swtpm/{UUID}" in found
-        for found in world.judge()[0]
-    )
-
-
-def test_a_vm_that_is_bound_to_a_node_does_not_start_without_its_tpm(windows: dict[str, Any], world: Any) -> None:
-    windows["vm_node"] = "node2"
+    assert any("its TPM is only on node1, and may hold the keys of its disks" in found for found in world.judge()[0])
     for facts in world.facts.values():
         facts["images"] = {"vms/web1.tpm": 1024**2}
-    assert any("its TPM is only in the cluster" in found for found in world.judge()[0])
-    windows["vm_power"] = "stopped"
     assert world.judge()[0] == []
+
+
+@pytest.mark.parametrize(
+    ("own", "cluster"), [({}, {}), ({"vm_node": "node2"}, {}), ({"vm_ha": False}, {}), ({}, {"ha_enabled": False})]
+)
+@pytest.mark.parametrize("images", [{}, {"vms/web1.disk0": 20 * 1024**3}], ids=["new", "existing"])
+def test_every_tpm_has_an_image(windows, world, own, cluster, images):
+    windows |= own
+    world.nodes |= cluster
+    for facts in world.facts.values():
+        facts["images"] = images
+    assert {"name": "web1.tpm", "pool": "vms", "size": "1MiB"} in world.plan()["disks"]
