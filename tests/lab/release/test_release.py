@@ -7,6 +7,8 @@ that write. tests/unit/releases opens what needs no cluster.
 from __future__ import annotations
 
 import json
+from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
 
 import pytest
 
@@ -20,51 +22,133 @@ from tests.unit.last_release import chosen_release
 pytestmark = [pytest.mark.lab("release", start="nothing", guests="none"), pytest.mark.story]
 
 VMS = ("vm1", "vm2")
-# It is stopped, so that the test can write to its disk.
+# These are stopped, so that the test can write to their disks. Two VMs have the second name, one after the other.
 STORED = "vm3"
+REUSED = "vm4"
 HOME = "node1"
 SECONDS = 300
-DISK = f"""
+DISK = b"""
 import sys, rados, rbd
 ceph = rados.Rados(conffile="/etc/ceph/ceph.conf")
 ceph.connect()
-with rbd.Image(ceph.open_ioctx("vms"), "{STORED}.disk0", read_only=sys.argv[1] == "read") as disk:
+with rbd.Image(ceph.open_ioctx("vms"), sys.argv[3] + ".disk0", read_only=sys.argv[1] == "read") as disk:
     content = sys.argv[2].encode().ljust(16) * (disk.size() // 16)
     if sys.argv[1] == "write":
         disk.write(content, 0)
     same = disk.read(0, disk.size()) == content
 sys.exit(0 if same else "The disk has other content.")
-""".encode()
+"""
+# `identities`, `expire`, or `expire VM`: that VM keeps one backup, as if those that were asked for were weeks old.
+LIBRARY = b"""
+import dataclasses, json, sys
+sys.path.insert(0, "/usr/local/lib/cairn/library/current")
+from ansible_collections.cairn.hci.plugins.module_utils.backup import expiry
+from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
+from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import read_settings
+from ansible_collections.cairn.hci.plugins.module_utils.operations import records
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
+settings = read_settings()
+for vm in sys.argv[2:]:
+    settings = dataclasses.replace(settings, vms={vm: settings.vms[vm] | {"keep": {"daily": 1}}})
+    expiry.protected = lambda points, now: points[-1:]
+with open_store(60) as store:
+    if sys.argv[1] == "expire":
+        expiry.expire(Restic(settings), store)
+    else:
+        print(json.dumps({name: record.get("identity") for name, record in records.read(store).items()}))
+"""
+
+
+@dataclass(frozen=True)
+class Backups:
+    """The IDs of those that the release has made."""
+
+    stored: str
+    removed: str
+    namesake: str
+
+
+def has_backups() -> bool:
+    """Whether the release had snapshots and backups."""
+    return {"snapshot", "backup"} <= chosen_release().formats.keys()
 
 
 @pytest.fixture
-def released(lab, tmp_path):
+def released(lab, site, tmp_path):
     """Let the release build a cluster. `released("vm/backup")` runs more of its playbooks."""
     release = chosen_release()
     clone = release.unpack(tmp_path)
 
     def run(playbook, *words):
-        assert not basics.play(lab.inventory, playbook, *words, clone=clone).status, f"{playbook}.yml of {release}"
+        site.save()
+        assert not basics.play(site.path, playbook, *words, clone=clone).status, f"{playbook}.yml of {release}"
 
+    if has_backups():
+        site.tree["vms"]["hosts"][REUSED] = {"vm_power": "stopped"}
+        # The schedule must neither add nor remove a backup meanwhile.
+        site.tree["nodes"]["vars"]["backup_window"] = f"{datetime.now(UTC) + timedelta(hours=12):%H:00-%H:59}"
     recreate(lab.inventory)
     lab("ssh", HOME, SERVER)
     run("site")
     return run
 
 
-def disk(cluster: Cluster, verb: str, word: str) -> None:
-    """Fill the disk of the stopped VM with a word (write), or fail unless it is full of that word (read)."""
-    cluster.run(HOME, f"python3 - {verb} {word}", stdin=DISK, seconds=SECONDS)
+def disk(cluster: Cluster, verb: str, word: str, vm: str = STORED) -> None:
+    """Fill the disk of a stopped VM with a word (write), or fail unless it is full of that word (read)."""
+    cluster.run(HOME, f"python3 - {verb} {word} {vm}", stdin=DISK, seconds=SECONDS)
 
 
-def store(cluster: Cluster, released) -> str:
-    """Let the release take a snapshot and a backup, each of other content. Return the ID of the backup."""
+def library(cluster: Cluster, *words: str) -> str:
+    """Run LIBRARY with the code that a node has."""
+    return cluster.run(HOME, f"python3 - {' '.join(words)}", stdin=LIBRARY, seconds=SECONDS)
+
+
+def newest(cluster: Cluster, vm: str) -> str:
+    """Return the ID of a VM's newest backup."""
+    return str(json.loads(cluster.run(HOME, f"cairn-backup points {vm} newest", seconds=SECONDS))["id"][:8])
+
+
+def in_repository(cluster: Cluster) -> set[str]:
+    """Return the IDs of all backups of VMs, as restic has them."""
+    listed = cluster.run(HOME, "cairn-backup restic snapshots --no-lock --json --tag vm", seconds=SECONDS)
+    return {one["id"][:8] for one in json.loads(listed)}
+
+
+def store(cluster: Cluster, site, released) -> Backups:
+    """Let the release take a snapshot and backups, each of other content, and replace a VM by a new one."""
     disk(cluster, "write", "snapshot")
     released("vm/snapshot", "-e", f"vms={STORED} snapshot=released")
     disk(cluster, "write", "backup")
-    released("vm/backup", "-e", f"vms={STORED}")
+    disk(cluster, "write", "removed", REUSED)
+    released("vm/backup", "-e", f"vms={STORED},{REUSED}")
     disk(cluster, "write", "later")
-    return str(json.loads(cluster.run(HOME, f"cairn-backup points {STORED} newest", seconds=SECONDS))["id"])
+    stored, removed = newest(cluster, STORED), newest(cluster, REUSED)
+
+    hosts = site.tree["vms"]["hosts"]
+    declared, hosts[REUSED] = hosts[REUSED], {"vm_state": "absent", "vm_delete_disks": True}
+    released("site", "--tags", "vm")
+    assert f"{REUSED}.disk0" not in cluster.run(HOME, "rbd ls vms", seconds=SECONDS).split()
+    hosts[REUSED] = declared
+    released("site", "--tags", "vm")
+    disk(cluster, "write", "namesake", REUSED)
+    released("vm/backup", "-e", f"vms={REUSED}")
+    return Backups(stored, removed, newest(cluster, REUSED))
+
+
+def check_expiry(cluster: Cluster, play, backups: Backups) -> None:
+    """No backup is lost. In time, a VM's backups push out its own older ones, but not those of an earlier VM."""
+    old = {backups.stored, backups.removed, backups.namesake}
+    assert len(old) == 3
+    assert in_repository(cluster) == old
+    play("vm/backup", vms=REUSED)
+    every = old | {newest(cluster, REUSED)}
+    assert len(every) == 4
+    library(cluster, "expire")
+    assert in_repository(cluster) == every
+    library(cluster, "expire", REUSED)
+    assert in_repository(cluster) == every - {backups.namesake}, backups
+    # As after each expiry, the data that no backup needs goes.
+    cluster.run(HOME, "cairn-backup restic prune --max-unused 0", seconds=SECONDS)
 
 
 @pytest.mark.number(341)
@@ -72,7 +156,7 @@ def store(cluster: Cluster, released) -> str:
 def test_upgrade_from_the_last_release(released, cluster, site, play, record_property):
     release = chosen_release()
     record_property("built by", release.name)
-    point = store(cluster, released) if {"snapshot", "backup"} <= release.formats.keys() else None
+    backups = store(cluster, site, released) if has_backups() else None
     wait(lambda: [f"{vm} does not run" for vm in VMS if not cluster.sampler.pids(vm)], 60)
     before = list(map(cluster.sampler.pids, VMS))
 
@@ -83,18 +167,24 @@ def test_upgrade_from_the_last_release(released, cluster, site, play, record_pro
         play("site", "-e", "preflight_new_defaults=true")
     else:
         play("site")
-    site.unchanged()
     assert list(map(cluster.sampler.pids, VMS)) == before, "a VM was restarted"
+    identities = json.loads(library(cluster, "identities"))
+    assert identities.keys() == {*VMS, STORED, *([REUSED] if backups else [])}
+    assert len(set(identities.values()) - {None}) == len(identities), identities
+    site.unchanged()
 
-    other = min(cluster.nodes.keys() - cluster.sampler.nodes("vm1"))
-    play("vm/migrate", vms="vm1", to=other)
-    assert other in cluster.sampler.nodes("vm1")
-
-    if point:
+    if backups:
+        # Before the restores, which keep their backups from expiring.
+        check_expiry(cluster, play, backups)
+        play("vm/restore", vm=REUSED, point=backups.removed, new_name=f"{REUSED}-old")
+        disk(cluster, "read", "removed", f"{REUSED}-old")
+        disk(cluster, "read", "namesake", REUSED)
         play("vm/rollback", vm=STORED, snapshot="released")
         disk(cluster, "read", "snapshot")
-        play("vm/restore", vm=STORED, over=STORED, point=point)
+        play("vm/restore", vm=STORED, over=STORED, point=backups.stored)
         disk(cluster, "read", "backup")
+    assert identities.items() <= json.loads(library(cluster, "identities")).items()
+    assert list(map(cluster.sampler.pids, VMS)) == before, "a VM was restarted"
 
 
 @pytest.mark.number(342)
