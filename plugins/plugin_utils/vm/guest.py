@@ -18,7 +18,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import nearest, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import disk_pools
 
 # What vm_os chooses, unless the inventory sets it.
 SYSTEMS: dict[str, Object] = {
@@ -79,7 +78,6 @@ def check(vm: Machine, there: dict[str, Object], nodes: Set[str], inventory: Inv
     """Check a VM's system, CDs and devices, and whether all nodes that may run it have what it needs."""
     yield from _check_platform(vm)
     yield from _check_devices(vm, inventory)
-    yield from _check_tpm(vm, there, inventory)
     yield from _check_pages(vm, there)
     wishes = [vm.get(name) for name in ("vm_pinned_cpus", "vm_numa_nodes", "vm_hugepages")]
     if any(wishes):
@@ -125,9 +123,9 @@ def _check_pages(vm: Machine, there: dict[str, Object]) -> Iterator[str]:
         )
 
 
-def _check_tpm(vm: Machine, there: dict[str, Object], inventory: Inventory) -> Iterator[str]:
-    """Check that a VM that leaves its node doesn't leave its TPM behind, which may hold the keys of its disks."""
-    if not setting(vm, "vm_tpm") or disk_pools(vm, {"name": TPM}, inventory):
+def check_tpm(vm: Machine, there: dict[str, Object], saved: bool, inventory: Inventory) -> Iterator[str]:
+    """Check that a VM doesn't leave its TPM behind on a node, unless that is `saved` in the cluster."""
+    if saved or not setting(vm, "vm_tpm"):
         return
     for node, domain in there.items():
         if vm.get("vm_node") and vm.get("vm_node") != node and not domain["active"]:

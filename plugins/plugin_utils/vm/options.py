@@ -40,6 +40,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import (
     check_disks,
     check_missing,
     check_pools,
+    disk_pools,
     is_copied,
     known_images,
     written_disks,
@@ -315,6 +316,7 @@ def _check_vm(vm: Machine, there: dict[str, Object], nodes: frozenset[str], inve
     yield from _check_login(vm, inventory)
     yield from _check_cpu(vm, there, nodes, inventory)
     yield from guest.check(vm, there, nodes, inventory)
+    yield from guest.check_tpm(vm, there, bool(disk_pools(vm, {"name": guest.TPM}, inventory)), inventory)
 
 
 def _check_origin(vm: Machine, inventory: Inventory) -> Iterator[str]:
