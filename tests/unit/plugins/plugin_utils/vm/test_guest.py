@@ -113,3 +113,13 @@ def test_every_tpm_has_an_image(windows, world, own, cluster, images):
     for facts in world.facts.values():
         facts["images"] = images
     assert {"name": "web1.tpm", "pool": "vms", "size": "1MiB"} in world.plan()["disks"]
+
+
+def test_a_running_vm_whose_tpm_was_only_on_its_node_gets_the_image(windows, world):
+    windows["vm_node"] = "node1"
+    images = {"vms/web1.disk0": 20 * 1024**3, "vms/web1.nvram": 540672}
+    for facts in world.facts.values():
+        facts["images"] = images
+    running = {"name": "web1", "uuid": UUID, "memory": 4 * 1024**3, "vcpus": 2, "active": True}
+    world.facts["node1"]["domains"] = [running | {"volumes": list(images)}]
+    assert "web1.tpm" in [one["name"] for one in world.plan()["disks"]]
