@@ -22,6 +22,10 @@
 - name: Issue and install the certificates
   ansible.builtin.import_tasks: certificates.yml
 
+# Before the restart, because libvirt ignores a reload while it starts.
+- name: Keep the TPMs of this node's VMs in the cluster
+  ansible.builtin.import_tasks: tpm.yml
+
 - name: Configure libvirt
   cairn.hci.config_file:
     files: "{{ (libvirt_files + (libvirt_ceph_files if cairn_plan.ceph is not none else [])) | map('combine', {'unit': 'libvirtd.service'}) }}"
@@ -32,9 +36,6 @@
 
 - name: Restart libvirt if its configuration has changed
   ansible.builtin.meta: flush_handlers
-
-- name: Keep the TPMs of this node's VMs in the cluster
-  ansible.builtin.import_tasks: tpm.yml
 
 # libvirt only allows it to a guest that starts with a virtio interface. It reads the rule when it plugs one in.
 - name: Let AppArmor allow vhost-net to all guests
