@@ -83,6 +83,7 @@ domains:
   description:
     - The name, uuid, power, memory and vcpus of each domain, as M(cairn.hci.domain_info) returns them.
     - With C(disk_fails), it is paused because it could not write to its disk.
+    - With C(stands_still), its QEMU has not answered for 20 seconds.
   returned: with O(domains)
   type: list
   elements: dict

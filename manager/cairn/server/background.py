@@ -3,8 +3,27 @@
 from __future__ import annotations
 
 import asyncio
+import logging
+from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from typing import Self
+
+RETRY_SECONDS = 1.0
+log = logging.getLogger(__name__)
+
+
+def keep(work: Callable[[], Awaitable[None]]) -> asyncio.Task[None]:
+    """Start work that begins again after an error. asyncio would end it without a word."""
+
+    async def repeat() -> None:
+        while True:
+            try:
+                return await work()
+            except Exception:
+                log.exception("%s has failed, and begins again", work.__qualname__)
+            await asyncio.sleep(RETRY_SECONDS)
+
+    return asyncio.create_task(repeat())
 
 
 async def cancel(task: asyncio.Task[None]) -> None:
@@ -19,7 +38,7 @@ class Background:
 
     async def __aenter__(self) -> Self:
         """Start."""
-        self._task = asyncio.create_task(self._work())
+        self._task = keep(self._work)
         return self
 
     async def __aexit__(self, *_other: object) -> None:

@@ -10,8 +10,10 @@ needs no rights.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from contextlib import closing
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import libvirt, say
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.monitors import Monitors
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.stats import domain_stats
 
 # The metric, its meaning, and the fields of libvirt (man virsh, domstats) that add up to it.
@@ -67,7 +69,9 @@ def main() -> None:
     groups |= libvirt.VIR_DOMAIN_STATS_INTERFACE | libvirt.VIR_DOMAIN_STATS_BLOCK
     try:
         connection = libvirt.openReadOnly("qemu:///system")
-        found = domain_stats(connection, groups, active=True)
+        running = connection.listAllDomains(libvirt.VIR_CONNECT_LIST_DOMAINS_ACTIVE)
+        with closing(Monitors()) as monitors:
+            found = domain_stats(connection, running, groups, monitors)
     except libvirt.libvirtError as error:
         raise SystemExit(str(error)) from error
     say("\n".join(lines({domain.name(): stats for domain, stats in found})))

@@ -18,6 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.problem import ERROR, NO
 CHECK = "ceph."
 BY_HAND = "recovery/by-hand#what-you-undo-yourself"
 RESTART = "maintenance/nodes#restart-a-node"
+NOT_RUNNING = "recovery/availability#when-a-vm-doesnt-run"
 BACKUPS = "recovery/backup-alerts"
 
 
@@ -32,6 +33,7 @@ class Kind(NamedTuple):
 CODES = {
     # The whole cluster
     "inventory": Kind(ERROR, "manager/install"),
+    "unheard": Kind(WARNING, "maintenance/status#when-the-manager-hears-nothing"),
     "pacemaker": Kind(ERROR, "recovery/power-cut"),
     "quorum": Kind(ERROR, "recovery/availability#when-all-nodes-lose-each-other"),
     "maintenance": Kind(WARNING, BY_HAND),
@@ -77,6 +79,8 @@ CODES = {
     "off": Kind(ERROR, "recovery/availability#see-and-change-it", "VmDown"),
     "paused": Kind(ERROR, "setup/storage", "VmDown"),
     "disk_lost": Kind(ERROR, "recovery/lost-disk", "VmDown"),
+    "stands_still": Kind(ERROR, NOT_RUNNING, "VmDown"),
+    "left_paused": Kind(ERROR, NOT_RUNNING, "VmDown"),
     "power": Kind(WARNING, "vms/virtual-machines"),
     "twice": Kind(ERROR, "recovery/availability#see-and-change-it"),
     "misplaced": Kind(WARNING, "vms/placement"),

@@ -61,11 +61,14 @@ def undeclared(name: str) -> Problem:
 
 
 def domain_problems(domain: Object) -> Iterator[Problem]:
-    """What a domain shows by itself, from its `name`, its `uuid`, and whether its `disk_fails`."""
+    """What a domain shows by itself, from its `name`, its `uuid`, and whether it `stands_still` or its `disk_fails`."""
     name = domain["name"]
     if is_guest(name, domain.get("uuid") or ""):
         text = f"{name} is a guest of the self-test. If that was interrupted, run it with only=cleanup."
         yield problem("selftest", text, name)
+    elif domain.get("stands_still"):
+        text = f"{name} stands still: its QEMU does not answer. If its storage works, power it off and start it again."
+        yield problem("stands_still", text, name)
     elif domain.get("disk_fails"):
         yield problem("paused", f"{name} is paused, because it could not write to its disk.", name)
 
@@ -73,6 +76,12 @@ def domain_problems(domain: Object) -> Iterator[Problem]:
 def is_temporary(name: str) -> bool:
     """Whether a domain is part of the test of a backup, or of the self-test."""
     return name.startswith(PROOF) or bool(GUEST.fullmatch(name))
+
+
+def left_paused(name: str) -> Problem:
+    """A guest that stays paused, although nobody has asked for that and no task has it."""
+    text = f"{name} is paused, but should run, and no task is working on it. Resume it, or else restart it."
+    return problem("left_paused", text, name)
 
 
 def stray_problems(vms: Container[str], domains: Mapping[str, list[Object]]) -> Iterator[Problem]:

@@ -9,6 +9,7 @@ Private to the collection.
 from __future__ import annotations
 
 import time
+from contextlib import suppress
 from typing import Any
 from xml.etree import ElementTree as ET
 
@@ -24,6 +25,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Resource
 # Seconds between two shutdown requests, because a booting guest misses the first.
 ASK_AGAIN = 15.0
 FIRMWARE_SECONDS = 120
+# In the metadata of a guest that somebody wants paused. Any other pause that lasts is a problem.
+ON_REQUEST = "urn:cairn:paused"
 
 
 class Guest:
@@ -66,8 +69,17 @@ class Guest:
         if power == "paused" and not paused:
             resume_guest(self.domain)
         write_note(self.domain, RESUME, None)
+        self.note_request(paused=paused)
         if power == "running" and paused:
             self.domain.suspend()
+
+    def note_request(self, *, paused: bool) -> None:
+        """Note whether somebody wants the guest paused. libvirt refuses that during a migration."""
+        lib, text = self.libvirt, "<asked/>" if paused else None
+        with suppress(lib.libvirtError):
+            self.domain.setMetadata(
+                lib.VIR_DOMAIN_METADATA_ELEMENT, text, "pause", ON_REQUEST, lib.VIR_DOMAIN_AFFECT_LIVE
+            )
 
     def start(self, *, paused: bool = False) -> None:
         """Start, resume or wake the domain."""
@@ -82,6 +94,7 @@ class Guest:
             self.domain.pMWakeup()
         elif state == self.libvirt.VIR_DOMAIN_PAUSED:
             resume_guest(self.domain)
+            self.note_request(paused=False)
 
     def cut_power(self) -> None:
         """End the guest at once, if it still runs."""

@@ -29,6 +29,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import 
     variables_image,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import hardware_of
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.monitors import standing_still
 from ansible_collections.cairn.hci.plugins.module_utils.node.system import read_text
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import BRIDGE
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -69,8 +70,9 @@ def ask_libvirt(domain_type: str | None) -> Object:
     connection = libvirt_connection.connect("qemu:///system", LIBVIRT_PATIENCE)
     with libvirt_connection.explained("libvirt"):
         number = connection.getLibVersion()
-        domains = []
-        for one in connection.listAllDomains():
+        still = standing_still(connection)
+        domains = [one | {"stands_still": True} for one in domains_in_files() if one["name"] in still] if still else []
+        for one in (one for one in connection.listAllDomains() if one.name() not in still):
             with libvirt_connection.unless_gone():
                 domains.append(domain(one))
         secrets = dict(secret_digests(connection))

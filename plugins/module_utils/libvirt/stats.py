@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The counters of a node's domains, also while a share does not answer.
+"""The counters of a node's domains, also while a share or a QEMU does not answer.
 
 Private to the collection.
 """
@@ -10,10 +10,12 @@ from __future__ import annotations
 
 import os
 from contextlib import suppress
+from functools import partial
 from typing import Any
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import libvirt
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.monitors import Monitors
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import FOLDERS
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
@@ -43,17 +45,20 @@ def disk_counters(domain: Any, xml: str) -> Object:
     return found
 
 
-def domain_stats(connection: Any, groups: int, *, active: bool = False) -> list[tuple[Any, Object]]:
-    """Return the statistics of all domains, or of the `active` ones, without waiting for those that migrate or hang.
+def domain_stats(connection: Any, domains: list[Any], groups: int, monitors: Monitors) -> list[tuple[Any, Object]]:
+    """Return the statistics of domains. Of those that are busy or stand still, only what libvirt knows by itself."""
+    found, others = monitors.ask(domains, partial(_from_qemu, connection, groups))
+    own = libvirt.VIR_DOMAIN_STATS_STATE | libvirt.VIR_DOMAIN_STATS_CPU_TOTAL | libvirt.VIR_DOMAIN_STATS_INTERFACE
+    return found + (connection.domainListGetStats(others, groups & own) if others else [])
 
-    For the size of a file, libvirt and QEMU ask its file system. On a silent share, this call would then hang.
-    """
+
+def _from_qemu(connection: Any, groups: int, domains: list[Any]) -> list[tuple[Any, Object]]:
+    """For the size of a file, libvirt and QEMU ask its file system. On a silent share, that would hang."""
     flags = libvirt.VIR_CONNECT_GET_ALL_DOMAINS_STATS_NOWAIT
     if not os.path.isdir(FOLDERS):
-        which = libvirt.VIR_CONNECT_GET_ALL_DOMAINS_STATS_ACTIVE if active else 0
-        return list(connection.getAllDomainStats(groups, flags | which))
+        return list(connection.domainListGetStats(domains, groups, flags))
     plain, found = [], []
-    for domain in connection.listAllDomains(libvirt.VIR_CONNECT_LIST_DOMAINS_ACTIVE if active else 0):
+    for domain in domains:
         # It may have gone meanwhile.
         with suppress(libvirt.libvirtError):
             if f"{FOLDERS}/" not in (xml := domain.XMLDesc()):

@@ -14,7 +14,8 @@ from contextlib import closing, suppress
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import report as libvirt_report
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.certificate import TlsCertificate
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.domain import Domains
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import connect, explained, unless_gone
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.monitors import standing_still
 from ansible_collections.cairn.hci.plugins.module_utils.look import pools
 from ansible_collections.cairn.hci.plugins.module_utils.look.ceph import can_ask, query_ceph
 from ansible_collections.cairn.hci.plugins.module_utils.look.etcd import query_etcd
@@ -29,6 +30,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.report import 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, read_current
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph, open_store
+from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
+
+# By virDomainState.
+POWERS = {3: "paused", 6: "crashed", 7: "suspended"}
 
 
 def glance() -> Object:
@@ -56,13 +61,20 @@ def listed(resource: Resource, names: list[str] | None) -> list[Object]:
 
 
 def domains(params: Object) -> list[Object]:
-    """Return what the rules need to know of each domain."""
-    with closing(Domains(params | {"xml": "none"})) as resource:
-        return [
-            {key: one[key] for key in ("name", "uuid", "power", "memory", "vcpus")}
-            | {"disk_fails": one["power"] == "paused" and libvirt_report.disk_fails(resource.connection, name)}
-            for name, one in sorted(read_current(resource, None, False).items())
-        ]
+    """Return what the rules need to know of each domain. Its XML is not read, which would wait for its QEMU."""
+    found = []
+    with closing(connect(params["uri"])) as connection, explained("list of domains"):
+        still = standing_still(connection)
+        for domain in connection.listAllDomains():
+            with unless_gone():
+                name, (state, _maximum, memory, vcpus, _time) = domain.name(), domain.info()
+                power = POWERS.get(state, "running") if domain.isActive() else "stopped"
+                disk_fails = power == "paused" and libvirt_report.disk_fails(connection, name)
+                found.append(
+                    {"name": name, "uuid": domain.UUIDString(), "power": power, "memory": format_size(memory * 1024)}
+                    | {"vcpus": vcpus, "disk_fails": disk_fails, "stands_still": name in still}
+                )
+    return sorted(found, key=lambda one: one["name"])
 
 
 def certificates(asked: Object) -> list[Object]:

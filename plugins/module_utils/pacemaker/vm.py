@@ -41,6 +41,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import (
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.domain import Domains
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import measure_load
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import DEFAULTS, new_uuid
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.running import Domain
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUTDOWN_TIMEOUT
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import domain_xml, edit
@@ -617,4 +618,4 @@ class Vms(Domains):
         for domain in self.places.running.get(wanted["name"], {}).values():
             with explained(f"domain {wanted['name']}"):
                 if (self.power_of(domain) == "paused") != (wanted["power"] == "paused") and not self.arrives(domain):
-                    domain.suspend() if wanted["power"] == "paused" else resume_guest(domain)
+                    Guest(domain).hold(paused=wanted["power"] == "paused")

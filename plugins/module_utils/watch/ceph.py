@@ -43,7 +43,7 @@ def ceph(watcher: Watcher, bell: threading.Event) -> None:
     """Report the state of the storage."""
     while True:
         if watcher.ceph:
-            with suppress(rados.Error), connect() as cluster:
+            with suppress(rados.Error, OSError), connect() as cluster:
                 Connection(watcher, bell, cluster).watch()
         if watcher.ceph:
             watcher.say(ceph=None)
@@ -60,16 +60,16 @@ class Connection:
         self.texts: dict[tuple[str, str], dict[str, str]] = {}
 
     def ask(self, prefix: str, *, manager: bool = False, **more: str) -> Any:
-        """Return the answer to a command; None if Ceph refuses it."""
+        """Return the answer to a command that we can do without; None if Ceph refuses it, or is too slow."""
         send = self.cluster.mgr_command if manager else self.cluster.mon_command
         number, output, _text = send(json.dumps({"prefix": prefix, "format": "json", **more}), b"")
         return json.loads(output) if number == 0 else None
 
     def watch(self) -> None:
-        """Ask every second while somebody watches, and report changes at once."""
+        """Ask every second while somebody watches, and report changes at once. Raise OSError if Ceph doesn't answer."""
         told, looked, known = 0.0, 0.0, None
         while self.watcher.cluster:
-            news = {"status": self.ask("status")}
+            news = {"status": ask(self.cluster, prefix="status")}
             state = [news["status"][key] for key in ("health", "quorum", "osdmap")]
             now, changed = time.monotonic(), state != known
             if changed or now > looked + SELDOM:
@@ -85,7 +85,7 @@ class Connection:
 
     def details(self) -> dict[str, Any]:
         """Return OSDs, pools and their usage. Without a manager, there is nothing new about the OSDs."""
-        pools = self.ask("osd pool ls", detail="detail")
+        pools = ask(self.cluster, prefix="osd pool ls", detail="detail")
         if ours := (external_settings() or {}).get("pools"):
             self.pools = ours
             return {"pools": [one for one in pools if one["pool_name"] in ours], "usage": self.ask("df")}

@@ -9,11 +9,12 @@ import os
 import threading
 import time
 from collections.abc import Iterator
-from contextlib import suppress
+from contextlib import closing, suppress
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import libvirt
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import prepare
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.monitors import SLOW_SECONDS, Monitors
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.stats import domain_stats
 from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher, pause
 
@@ -27,8 +28,8 @@ def domains(watcher: Watcher, bell: threading.Event) -> None:
     """Report the VMs at once when something happens to one, and now and then."""
     prepare(libvirt)
     while True:
-        with suppress(libvirt.libvirtError):
-            Connection(watcher, bell).watch()
+        with suppress(libvirt.libvirtError), closing(Monitors()) as monitors:
+            Connection(watcher, bell, monitors).watch()
         watcher.say(domains=None)
         pause(bell, 2)
 
@@ -36,8 +37,8 @@ def domains(watcher: Watcher, bell: threading.Event) -> None:
 class Connection:
     """A connection to libvirt."""
 
-    def __init__(self, watcher: Watcher, bell: threading.Event) -> None:
-        self.watcher, self.bell = watcher, bell
+    def __init__(self, watcher: Watcher, bell: threading.Event, monitors: Monitors) -> None:
+        self.watcher, self.bell, self.monitors = watcher, bell, monitors
         self.connection = libvirt.open("qemu:///system")
         self.connection.setKeepAlive(5, 3)
         for kind in ("LIFECYCLE", "DEVICE_ADDED", "DEVICE_REMOVED"):
@@ -49,31 +50,35 @@ class Connection:
         """Report until the connection ends, which raises an error."""
         due = 0.0
         while True:
-            news: dict[str, Any] = {"domains": dict(self.figures())}
+            there = self.connection.listAllDomains()
+            news: dict[str, Any] = {"domains": dict(self.figures(there))}
             if time.monotonic() >= due:
                 due = time.monotonic() + REREAD
-                news["definitions"] = self.changed()
+                news["definitions"] = self.changed(there)
             self.watcher.say(**news)
-            if pause(self.bell, self.watcher.every):
+            if pause(self.bell, SLOW_SECONDS if self.monitors.since else self.watcher.every):
                 due = 0
                 # Events come in groups.
                 time.sleep(0.05)
 
-    def figures(self) -> Iterator[tuple[str, Any]]:
+    def figures(self, there: list[Any]) -> Iterator[tuple[str, Any]]:
         """Yield the state and the counters of each domain."""
         wanted = libvirt.VIR_DOMAIN_STATS_STATE | libvirt.VIR_DOMAIN_STATS_CPU_TOTAL | libvirt.VIR_DOMAIN_STATS_BALLOON
         wanted |= libvirt.VIR_DOMAIN_STATS_INTERFACE | libvirt.VIR_DOMAIN_STATS_BLOCK
-        for domain, found in domain_stats(self.connection, wanted):
+        stats = domain_stats(self.connection, there, wanted, self.monitors)
+        still = self.monitors.standing_still(there)
+        for domain, found in stats:
             name = domain.name()
             kept = {key: value for key, value in found.items() if key in FIGURES or key.endswith(DEVICE_FIGURES)}
             with suppress(OSError):
                 kept["since"] = int(os.stat(f"/run/libvirt/qemu/{name}.pid").st_mtime)
-            yield name, kept
+            yield name, kept | ({"stands_still": True} if name in still else {})
 
-    def changed(self) -> dict[str, Any]:
+    def changed(self, there: list[Any]) -> dict[str, Any]:
         """Return the definitions that are new since the last time: of the running domain, and that on this node."""
-        texts = {}
-        for domain in self.connection.listAllDomains():
+        slow = self.monitors.owing(SLOW_SECONDS)
+        texts = {name: text for name, text in self.texts.items() if name in slow}
+        for domain in (one for one in there if one.name() not in slow):
             # It may have gone meanwhile.
             with suppress(libvirt.libvirtError):
                 live = domain.XMLDesc() if domain.isActive() else None

@@ -46,7 +46,9 @@ def pacemaker(watcher: Watcher, bell: threading.Event) -> None:
                 known = cib
                 watcher.say(cib=cib or None)
             left -= children() - before
-            time.sleep(max(-left / SHARE, 0))
+            rested = time.monotonic() - left / SHARE
+            while time.monotonic() < rested:
+                pause(bell, rested - time.monotonic())
         pause(bell, 0.2)
 
 

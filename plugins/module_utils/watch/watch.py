@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import math
+
 from ansible_collections.cairn.hci.plugins.module_utils.watch.ceph import ceph
 from ansible_collections.cairn.hci.plugins.module_utils.watch.ceph_images import snapshots
 from ansible_collections.cairn.hci.plugins.module_utils.watch.ceph_sizes import disks
@@ -15,11 +17,18 @@ from ansible_collections.cairn.hci.plugins.module_utils.watch.machine import mac
 from ansible_collections.cairn.hci.plugins.module_utils.watch.pacemaker import fencings, pacemaker
 from ansible_collections.cairn.hci.plugins.module_utils.watch.pools import pools
 from ansible_collections.cairn.hci.plugins.module_utils.watch.routers import routers
-from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher
+from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher, readers
+
+LISTING_SECONDS = 600.0
 
 if __name__ == "__main__":
     watcher = Watcher()
-    of_store = (ceph, snapshots, disks, members, contents)
-    for part in (machine, rules, domains, pacemaker, fencings, *of_store, pools, routers, claims):
+    for part in (machine, rules, domains, pacemaker, ceph, members, contents, routers, claims, readers):
         watcher.start(part)
+    # These take longer with each volume.
+    for part in (snapshots, pools):
+        watcher.start(part, patience=LISTING_SECONDS)
+    # These make their pauses without the bell.
+    for part in (fencings, disks):
+        watcher.start(part, patience=math.inf)
     watcher.listen()

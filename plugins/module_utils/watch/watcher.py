@@ -6,15 +6,48 @@
 from __future__ import annotations
 
 import json
+import math
 import os
 import sys
 import threading
 import time
+import traceback
 from collections.abc import Callable
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import say
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph
+
+# A reader that has worked for so long without a pause hangs.
+HANGS_SECONDS = 75.0
+# A reader that has failed begins again after the first of these, and is trusted again after the second.
+RETRY_SECONDS = 3.0
+RECOVERY_SECONDS = 15.0
+CHECK_SECONDS = 2.0
+
+
+class Bell(threading.Event):
+    """Ends the pause of one reader, and knows how that reader is."""
+
+    def __init__(self, patience: float) -> None:
+        """`patience`: the seconds that the reader may work without a pause."""
+        super().__init__()
+        self.patience = patience
+        self.due = time.monotonic() + patience
+        self.error = ""
+        self.failed = -math.inf
+
+    def wait(self, timeout: float | None = None) -> bool:
+        """Make a pause."""
+        self.due = math.inf
+        rang = super().wait(timeout)
+        self.due = time.monotonic() + self.patience
+        return rang
+
+    def fault(self) -> str:
+        """Return why the reader's last news may be outdated; empty if it works."""
+        now = time.monotonic()
+        return self.error if now < self.failed + RECOVERY_SECONDS else "it gets no answer" if now > self.due else ""
 
 
 class Watcher:
@@ -24,7 +57,7 @@ class Watcher:
         # `every`: seconds between figures; `cluster`: whether this node also reports about Pacemaker and the store.
         self.orders: dict[str, Any] = {"every": 30.0, "cluster": False}
         self.voice = threading.Lock()
-        self.bells: list[threading.Event] = []
+        self.bells: dict[str, Bell] = {}
 
     @property
     def every(self) -> float:
@@ -50,19 +83,40 @@ class Watcher:
         except OSError:
             os._exit(0)
 
-    def start(self, watch: Callable[[Watcher, threading.Event], None]) -> None:
+    def start(self, watch: Callable[[Watcher, threading.Event], None], patience: float = HANGS_SECONDS) -> None:
         """Watch something in a thread of its own, so that no engine waits for another one that hangs."""
-        bell = threading.Event()
-        self.bells.append(bell)
-        threading.Thread(target=watch, args=(self, bell), daemon=True).start()
+        bell = self.bells[watch.__name__] = Bell(patience)
+
+        def keep_watching() -> None:
+            while True:
+                try:
+                    watch(self, bell)
+                except Exception as error:
+                    if bell.fault() != (text := f"{type(error).__name__}: {error}"):
+                        self.say(traceback=traceback.format_exc())
+                    bell.error, bell.failed = text, time.monotonic()
+                pause(bell, RETRY_SECONDS)
+
+        threading.Thread(target=keep_watching, daemon=True).start()
 
     def listen(self) -> None:
         """Take orders until the connection ends."""
         for line in sys.stdin.buffer:
             self.orders = json.loads(line)
-            for bell in self.bells:
+            for bell in self.bells.values():
                 bell.set()
         os._exit(0)
+
+
+def readers(watcher: Watcher, bell: threading.Event) -> None:
+    """Report the readers that have failed or hang, each with the reason."""
+    told = None
+    while True:
+        found = {name: fault for name, one in list(watcher.bells.items()) if (fault := one.fault())}
+        if found != told:
+            watcher.say(unheard=found)
+            told = found
+        pause(bell, CHECK_SECONDS)
 
 
 def pause(bell: threading.Event, seconds: float) -> bool:

@@ -115,6 +115,7 @@ def vm_rows(nodes: Mapping[str, Object | None], wanted: Mapping[str, str]) -> li
         for domain in (facts or {}).get("domains", []):
             found.add(domain["name"])
             state = "paused" if domain.get("paused") else "running" if domain["active"] else "stopped"
+            state = "STANDS STILL" if domain.get("stands_still") else state
             login = wanted.get(domain["name"], "-")
             rows.append((domain["name"], node, state, domain["vcpus"], human(domain["memory"]), login))
     missing = "not running" if all(nodes.values()) else "UNKNOWN"

@@ -34,7 +34,7 @@ from cairn.models import (
     Vm,
     VmState,
 )
-from cairn.server.background import cancel
+from cairn.server.background import cancel, keep
 from cairn.server.cluster.alerts import Alerts
 from cairn.server.cluster.examination import FRESH, Examinations
 from cairn.server.cluster.history import History, recorded
@@ -49,7 +49,7 @@ from cairn.server.cluster.picture.assemble import assemble
 from cairn.server.cluster.picture.incidents import Incidents
 from cairn.server.cluster.picture.ledger import Ledger
 from cairn.server.cluster.picture.occupants import occupants
-from cairn.server.cluster.picture.problems import health, problems
+from cairn.server.cluster.picture.problems import health, outdated, problems
 from cairn.server.cluster.picture.started import Started
 from cairn.server.cluster.picture.unused import stored_images
 from cairn.server.cluster.prometheus import Prometheus
@@ -100,8 +100,8 @@ class Cluster:
         self._started = Started(self.settings.home / "started.json")
         self._incidents = Incidents(self.settings.home / "incidents.json")
         self._alerts: list[Problem] = []
-        work = self._watch.run(), self._losses.run(), self._publish(), self._follow_alerts()
-        self._tasks = [asyncio.create_task(one) for one in work]
+        work = self._watch.run, self._losses.run, self._publish, self._follow_alerts
+        self._tasks = [keep(one) for one in work]
         return self
 
     async def __aexit__(self, *_other: object) -> None:
@@ -139,11 +139,12 @@ class Cluster:
             self._attend()
             if not self._complete.is_set() and not self._watch.complete:
                 continue
-            self._losses.learn(self._watch.known.pacemaker)
             try:
+                self._losses.learn(self._watch.known.pacemaker)
                 self._state = await asyncio.to_thread(self._assemble)
             except Exception:
                 log.exception("The cluster's state can't be assembled")
+                self._state = outdated(self._state)
             self._complete.set()
             async with self._published:
                 self._version += 1
@@ -151,7 +152,7 @@ class Cluster:
 
     def _assemble(self) -> State:
         """Return the newest state."""
-        known, now = self._watch.known, datetime.now(UTC)
+        known, now = self._watch.known.without_outdated(self._watch.speaker), datetime.now(UTC)
         state = self._started.mark(assemble(known, now, self._state), known)
         found = problems(known, state, list(self._losses.known.values())) + self._alerts
         found = self._ledger.enter(sorted(found, key=lambda one: one.level != Level.ERROR), now)

@@ -77,12 +77,12 @@ class Recording:
     @property
     def state(self) -> State:
         """The state, after the one that was asked for before."""
-        self.last = assemble(self.known, datetime.now(UTC), self.last)
+        self.last = assemble(self.known.without_outdated(self.watch.speaker), datetime.now(UTC), self.last)
         return self.last
 
     @property
     def problems(self) -> list[Problem]:
-        return problems(self.known, self.state, [])
+        return problems(self.known.without_outdated(self.watch.speaker), self.state, [])
 
     @property
     def sentences(self) -> list[str]:

@@ -57,4 +57,4 @@ def test_the_node_and_its_domains(monkeypatch: pytest.MonkeyPatch) -> None:
     call = library.call("health_info", {"node": True, "domains": True, "uri": "test:///default"}, check_mode=False)
     found = health.look_at_health(call.params, False)
     assert found["node"]["cpus"]
-    assert found["domains"][0].keys() == {"name", "uuid", "power", "memory", "vcpus", "disk_fails"}
+    assert found["domains"][0].keys() == {"name", "uuid", "power", "memory", "vcpus", "disk_fails", "stands_still"}

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from functools import lru_cache
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import from_xml
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import ON_REQUEST
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 
 from cairn.models import Disk, Nic, Vm, VmState
@@ -19,6 +20,9 @@ STATES |= {6: VmState.FAILED, 7: VmState.PAUSED}
 PAUSED, STOPPED = 3, 5
 # Reasons of a pause: the guest arrives from another node, or its disk fails.
 ARRIVES, DISK_FAILS = 2, 5
+STARTS = 11
+# No snapshot or migration that goes well pauses a guest for so long.
+LONG_PAUSE_SECONDS = 15
 # Options of a domain that aren't called vm_ and their name in the inventory.
 VARIABLES = {"cloud_init": "vm_user_data", "domain_type": "libvirt_domain_type"}
 
@@ -31,6 +35,7 @@ class Definition:
     memory: int
     vcpus: int
     taps: Mapping[str, str]  # MAC address -> interface of the node
+    paused_on_request: bool = False
 
     @classmethod
     def parse(cls, text: str) -> Definition:
@@ -39,7 +44,7 @@ class Definition:
         options = from_xml.to_dict(root)
         targets = ((item["mac"], nic.find("target")) for item, nic in from_xml.nics_of(root))
         taps = {mac: target.get("dev", "") for mac, target in targets if target is not None}
-        return cls(options, parse_size(options["memory"]), options["vcpus"], taps)
+        return cls(options, parse_size(options["memory"]), options["vcpus"], taps, ON_REQUEST in text)
 
 
 @lru_cache(maxsize=4096)
@@ -59,6 +64,15 @@ class Domain:
     disk_fails: bool = False
     definition: Definition | None = None
     stored: Definition | None = None  # only if the node itself keeps it
+    stands_still: bool = False  # its QEMU doesn't answer
+    stays_paused: bool = False  # for long, and not on request
+
+    def without_load(self, state: VmState) -> Domain:
+        """Return the domain without its figures, and in another state if it was on."""
+        disks = [one.model_copy(update={"read": None, "written": None}) for one in self.vm.disks]
+        nics = [one.model_copy(update={"received": None, "sent": None}) for one in self.vm.nics]
+        unknown = {"cpu": None, "memory_used": None, "disks": disks, "nics": nics, "state": state}
+        return replace(self, vm=self.vm.model_copy(update=unknown)) if self.active else self
 
 
 @dataclass
@@ -68,6 +82,7 @@ class Domains:
     node: str
     rates: Rates = field(default_factory=Rates)
     definitions: dict[str, tuple[Definition | None, Definition | None]] = field(default_factory=dict)
+    paused_at: dict[str, float] = field(default_factory=dict)
 
     def learn(self, texts: Mapping[str, Mapping[str, str | None]]) -> None:
         """Take new definitions: that of the running domain, and the one that the node keeps."""
@@ -80,7 +95,10 @@ class Domains:
         gone = self.definitions.keys() - found.keys()
         self.definitions = {name: one for name, one in self.definitions.items() if name not in gone}
         self.rates.forget(gone)
-        return {name: self.domain(at, name, figures) for name, figures in found.items()}
+        paused = (name for name, one in found.items() if one.get("state.state") == PAUSED)
+        self.paused_at = {name: self.paused_at.get(name, at) for name in paused}
+        domains = {name: self.domain(at, name, figures) for name, figures in found.items()}
+        return {name: one.without_load(VmState.UNKNOWN) if one.stands_still else one for name, one in domains.items()}
 
     def domain(self, at: float, name: str, figures: Mapping[str, Any]) -> Domain:
         """Return one domain."""
@@ -102,6 +120,7 @@ class Domains:
             nics=self.nics(at, name, known, figures),
             waits=list(waits(live, stored)) if live and stored else [],
         )
+        is_meant = reason == STARTS or bool(live and live.paused_on_request)
         return Domain(
             vm,
             active,
@@ -109,6 +128,8 @@ class Domains:
             disk_fails=(number, reason) == (PAUSED, DISK_FAILS),
             definition=live,
             stored=stored,
+            stands_still=figures.get("stands_still", False),
+            stays_paused=at - self.paused_at.get(name, at) >= LONG_PAUSE_SECONDS and not is_meant,
         )
 
     def disks(self, at: float, name: str, known: Definition | None, figures: Mapping[str, Any]) -> list[Disk]:

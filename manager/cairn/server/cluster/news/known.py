@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
@@ -15,6 +15,9 @@ from cairn.server.cluster.news.domains import Definition
 from cairn.server.cluster.news.machine import Machine
 from cairn.server.cluster.news.pacemaker import Status
 from cairn.server.cluster.news.saved import Archive
+
+# What is unknown while a reader on the speaker (module_utils/watch) has failed or hangs.
+OUTDATED = {"pacemaker": "pacemaker", "ceph": "ceph", "members": "etcd", "routers": "routers"}
 
 
 @dataclass(frozen=True)
@@ -36,6 +39,14 @@ class Known:
     saved: Archive = field(default_factory=Archive)
     routers: dict[str, str] | None = None  # of isolated networks, with their nodes; None if OVN does not answer
     images: Mapping[str, tuple[int, int | None]] = field(default_factory=dict)  # pool/name -> size and bytes used
+    unheard: frozenset[str] = frozenset()  # the fields that are None because their reader fails, not their engine
+
+    def without_outdated(self, speaker: str) -> Known:
+        """Return all this without what has not been heard lately. The `speaker` reports about the whole cluster."""
+        machines = {name: one.without_outdated() for name, one in self.machines.items()}
+        unheard = machines[speaker].unheard if speaker in machines else {}
+        unknown: dict[str, Any] = {OUTDATED[reader]: None for reader in OUTDATED.keys() & unheard.keys()}
+        return replace(self, machines=machines, unheard=frozenset(unknown), **unknown)
 
     @property
     def has_ceph(self) -> bool:

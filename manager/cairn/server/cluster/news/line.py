@@ -8,7 +8,7 @@ import logging
 from collections.abc import Callable
 from typing import Any
 
-from cairn.server.background import cancel
+from cairn.server.background import cancel, keep
 from cairn.server.cluster.ssh import Ssh, end, send
 
 News = dict[str, Any]
@@ -22,7 +22,7 @@ class Line:
         self.ssh, self.name, self.address, self.hear = ssh, name, address, hear
         self.orders: News = {}
         self.input: asyncio.StreamWriter | None = None
-        self.task = asyncio.create_task(self.run())
+        self.task = keep(self.run)
 
     async def run(self) -> None:
         """Listen until the task is canceled."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copy
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -52,11 +53,24 @@ class Machine:
     evpn_down: Sequence[str] | None = ()  # the other ends of its sessions that are down; None if FRR doesn't answer
     pools: Mapping[str, dict[str, Any]] = field(default_factory=dict)  # those outside Ceph, as it sees them
     listings: Mapping[str, Listing] = field(default_factory=dict)  # of these; they stay while it doesn't answer
+    unheard: Mapping[str, str] = field(default_factory=dict)  # its readers that have failed or hang, with the reason
 
     def __post_init__(self) -> None:
         """Begin to count."""
         self._domains = Domains(self.name)
         self._rates = Rates()
+
+    def without_outdated(self) -> Machine:
+        """Return the node without the figures that it has not reported lately."""
+        found = copy.copy(self)
+        if "machine" in self.unheard:
+            found.cpu, found.memory_used, found.interfaces, found.causes = None, None, {}, ()
+        if "domains" in self.unheard:
+            found.current, found.running = False, {}
+            found.domains = {name: one.without_load(VmState.UNKNOWN) for name, one in self.domains.items()}
+        elif not self.current:
+            found.domains = {name: one.without_load(one.vm.state) for name, one in self.domains.items()}
+        return found
 
     def hear(self, news: Mapping[str, Any] | None) -> bool:
         """Take what the node says, None if the connection has ended. Return whether something has happened."""
@@ -64,12 +78,14 @@ class Machine:
         self.answers = news is not None
         if news is None:
             self.current, self.causes, self.running, self.rules, self.pools = False, (), {}, {}, {}
+            self.unheard = {}
         else:
             self.seen = datetime.now(UTC)
             if "machine" in news:
                 self._take_figures(news["at"], news["machine"])
             if "domains" in news:
                 self._take_domains(news)
+            self.unheard = news.get("unheard", self.unheard)
             self.addresses = news.get("addresses", self.addresses)
             self.pooled = news.get("pooled", self.pooled)
             self.rules = news.get("rules", self.rules)
@@ -84,8 +100,8 @@ class Machine:
     def _noticeable(self) -> tuple[object, ...]:
         """Return all whose change means that something has happened."""
         faults = self.causes, self.rules, [(one["error"], one.get("degraded")) for one in self.pools.values()]
-        addresses = self.addresses, self.pooled
-        return self.answers, self.libvirt, self.current, addresses, faults, self.evpn_down, events(self.domains)
+        addresses, answers = (self.addresses, self.pooled), (self.answers, self.libvirt, self.current, self.unheard)
+        return answers, addresses, faults, self.evpn_down, events(self.domains)
 
     def _take_domains(self, news: Mapping[str, Any]) -> None:
         """Take the domains, or that libvirt doesn't answer; then, the last ones stay."""
@@ -118,5 +134,6 @@ class Machine:
 def events(domains: Mapping[str, Domain]) -> dict[str, Any]:
     """Return what changes only when something happens to a VM."""
     return {
-        name: (one.vm.state, one.arrives, one.vm.memory, one.vm.vcpus, one.vm.waits) for name, one in domains.items()
+        name: (one.vm.state, one.arrives, one.stays_paused, one.vm.memory, one.vm.vcpus, one.vm.waits)
+        for name, one in domains.items()
     }

@@ -13,9 +13,10 @@ from typing import TYPE_CHECKING, Any
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
 
 from cairn.errors import Refused
+from cairn.server.background import keep
 from cairn.server.cluster.news.ceph import Ceph
 from cairn.server.cluster.news.domains import Definition
-from cairn.server.cluster.news.known import Known
+from cairn.server.cluster.news.known import OUTDATED, Known
 from cairn.server.cluster.news.line import Line, News
 from cairn.server.cluster.news.machine import Machine
 from cairn.server.cluster.news.pacemaker import understand
@@ -52,14 +53,14 @@ class Watch:
 
     async def run(self) -> None:
         """Watch until the task is canceled."""
-        reader = asyncio.create_task(self.read_cibs())
+        reader = keep(self.read_cibs)
         try:
             while True:
                 try:
+                    self.expire()
                     await self.look()
                 except Exception:
-                    log.exception("The inventory can't be followed")
-                self.expire()
+                    log.exception("The nodes or the inventory can't be followed")
                 await asyncio.sleep(LOOK)
         finally:
             reader.cancel()
@@ -120,6 +121,8 @@ class Watch:
         machine = self.known.machines.get(name)
         if machine is None:
             return
+        if news and "traceback" in news:
+            log.error("A reader on %s has failed, and begins again:\n%s", name, news["traceback"])
         listings, happened = machine.listings, machine.hear(news)
         if machine.listings is not listings:
             happened |= self.join_volumes()
@@ -141,9 +144,10 @@ class Watch:
         return True
 
     def choose(self) -> None:
-        """Choose who speaks for the cluster: a node that answers, with Pacemaker if any has it. Stay if possible."""
+        """Choose who speaks for the cluster: one with Pacemaker and working readers, if any. Stay if possible."""
         there = [one for one in self.known.machines.values() if one.answers]
-        best = max(there, key=lambda one: (one.pacemaker, one.name == self.speaker), default=None)
+        hears = {one.name: OUTDATED.keys().isdisjoint(one.unheard) for one in there}
+        best = max(there, key=lambda one: (one.pacemaker, hears[one.name], one.name == self.speaker), default=None)
         if best is None:
             self.speaker = ""
             self.know(pacemaker=None, ceph=None, etcd=None, routers=None, claims=(), interrupted=())

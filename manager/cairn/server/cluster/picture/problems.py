@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from itertools import chain
 
 from ansible_collections.cairn.hci.plugins.module_utils.health import ceph, etcd, nodes, pacemaker, pools, vms
@@ -22,6 +22,16 @@ from cairn.words import are, count
 AWAY = (NodeState.LOST, NodeState.SILENT, NodeState.DRAINED, NodeState.ASLEEP)
 # Seconds for which two nodes must both go on saying that they run a VM.
 OVERLAP = 10
+# What the readers on a node report, unless their names say it.
+SUBJECTS = {
+    "ceph": "Ceph",
+    "claims": "tasks",
+    "contents": "the records of VMs",
+    "domains": "its VMs",
+    "machine": "its load",
+    "members": "etcd",
+    "pacemaker": "Pacemaker",
+}
 
 
 def problems(known: Known, state: State, losses: Sequence[Loss]) -> list[Problem]:
@@ -56,9 +66,9 @@ def _cluster(known: Known, state: State) -> Iterator[Found]:
         yield from pacemaker.migration_problems(
             {"halted": sleep.halted(seen.cib), "held": moves.held_by_hand(seen.cib)}
         )
-    elif answering and _watched(known):
+    elif answering and _watched(known) and "pacemaker" not in known.unheard:
         yield pacemaker.SILENT
-    if answering and not state.storage.answers:
+    if answering and not state.storage.answers and known.unheard.isdisjoint(("ceph", "etcd")):
         yield ceph.SILENT if known.has_ceph else etcd.SILENT
 
 
@@ -76,8 +86,16 @@ def _nodes(known: Known, state: State) -> Iterator[Found]:
         if name in answering and known.machines[name].libvirt is False:
             yield from nodes.own_problems(name, {"libvirt_error": "libvirt does not answer."})
         if name in answering:
+            yield from _unheard(name, known.machines[name].unheard)
             yield from nodes.rule_problems(name, known.machines[name].rules)
             yield from nodes.evpn_problems(name, known.machines[name].evpn_down, away)
+
+
+def _unheard(node: str, readers: Mapping[str, str]) -> Iterator[Found]:
+    """Yield what the manager no longer hears from a node that answers."""
+    if readers:
+        what = ", ".join(f"{SUBJECTS.get(reader, reader)} ({why})" for reader, why in sorted(readers.items()))
+        yield problem("unheard", f"The manager has no current news from {node} about {what}.", node)
 
 
 def _storage(known: Known, state: State) -> Iterator[Found]:
@@ -104,7 +122,7 @@ def _storage(known: Known, state: State) -> Iterator[Found]:
 
 def _vms(known: Known, state: State) -> Iterator[Found]:
     """Yield what is wrong with VMs."""
-    failures = known.pacemaker.failures if known.pacemaker else {}
+    failures, left_paused = known.pacemaker.failures if known.pacemaker else {}, _left_paused(known, state)
     for vm in state.vms:
         settings = known.vms.get(vm.name, {})
         wanted = vm.declared and settings.get("vm_power") != "stopped" and settings.get("vm_state") != "absent"
@@ -114,7 +132,8 @@ def _vms(known: Known, state: State) -> Iterator[Found]:
         definition = known.registry.get(vm.name) or (domain.definition if domain else None)
         uuid = definition.options["uuid"] if definition else ""
         disk_fails = domain and domain.disk_fails and vm.state != VmState.FAILED
-        if own := list(vms.domain_problems({"name": vm.name, "uuid": uuid, "disk_fails": disk_fails})):
+        faults = {"disk_fails": disk_fails, "stands_still": domain and domain.stands_still}
+        if own := list(vms.domain_problems({"name": vm.name, "uuid": uuid, **faults})):
             yield from own
         elif vm.state in (VmState.FAILED, VmState.STOPPED) and wanted and (lost := _lost(known, state, definition)):
             yield from vms.lost_problems(vm.name, lost)
@@ -122,6 +141,8 @@ def _vms(known: Known, state: State) -> Iterator[Found]:
             yield pacemaker.not_started(vm.name, "Stopped", failures)
         elif vm.state == VmState.STOPPED and wanted:
             yield from vms.power_problems(vm.name, "running", "stopped" if there else vms.UNDEFINED)
+        elif wanted and settings.get("vm_power") != "paused" and vm.name in left_paused:
+            yield vms.left_paused(vm.name)
         elif not vm.declared and vm.state != VmState.STOPPED:
             yield vms.undeclared(vm.name)
 
@@ -135,6 +156,13 @@ def _lost(known: Known, state: State, definition: Definition | None) -> list[str
     others = {pool for node in known.nodes.values() for pool in node.get("storage_pools") or ()}
     heard = {pool.name for pool in state.other_pools} - {pool.name for pool in state.other_pools if pool.errors}
     return vms.missing_volumes(needed, known.saved.stored_names, others - heard if is_whole else others)
+
+
+def _left_paused(known: Known, state: State) -> set[str]:
+    """Return the VMs that stay paused on their nodes, while no task has them."""
+    current = {name: machine.domains for name, machine in known.machines.items() if machine.current}
+    paused = {vm.name for vm in state.vms if (one := current.get(vm.node, {}).get(vm.name)) and one.stays_paused}
+    return paused.difference(vm for claim in known.claims if not claim.waits for vm in claim.vms)
 
 
 def _doubles(known: Known) -> Iterator[Found]:
@@ -185,3 +213,12 @@ def health(found: Sequence[Problem]) -> int:
     """Return the cluster's health in percent."""
     costs = {Level.ERROR: 30, Level.WARNING: 10}
     return max(100 - sum(costs[problem.level] for problem in found), 0)
+
+
+def outdated(state: State) -> State:
+    """Return the last state for when no newer one can be made: it says so, and no longer claims that a VM runs."""
+    text = f"The manager's picture of the cluster is from {state.at:%F %R} UTC; see 'journalctl -u cairn-manager'."
+    found = problem("unheard", text)
+    shown = Problem(text=text, level=Level.ERROR, page=found.page, key=found.key, since=state.at)
+    unknown = [vm.model_copy(update={"state": VmState.UNKNOWN, "cpu": None}) for vm in state.vms]
+    return state.model_copy(update={"vms": unknown, "problems": [shown], "health": 0})

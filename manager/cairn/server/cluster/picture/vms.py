@@ -99,6 +99,9 @@ class Vms:
         pending = STEPS.get(step(resource)) if resource else None
         if any(other.arrives for _other, other in self.domains.get(name, [])):
             return VmState.MIGRATING
+        # Pacemaker shows a VM on its node until it has cleaned up after a failure, also after that of a start.
+        if resource and resource["failed"] and not (domain and domain.active):
+            return VmState.FAILED
         if node:
             return self.running(node, domain, pending)
         if pending or not resource:

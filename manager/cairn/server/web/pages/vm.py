@@ -80,6 +80,8 @@ def why_not(view: View, vm: Vm, power: str) -> str:
         return "" if vm.state in (VmState.STOPPED, VmState.PAUSED, VmState.FAILED) else "It runs already"
     if power == "from_cd":
         return "" if first_cd(declared.get(vm.name, {})) else "It has no CD in its first drive"
+    if vm.state == VmState.UNKNOWN and vm.node:
+        return "" if power == "powered_off" else "It does not answer"
     if vm.state in OFF:
         return "It is off already" if power in ("stopped", "powered_off") else "It is off"
     return "It is paused already" if (power, vm.state) == ("paused", VmState.PAUSED) else ""

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from contextlib import closing
+
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import stats
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.monitors import Monitors
 
 libvirt = pytest.importorskip("libvirt")
 
@@ -17,11 +20,13 @@ def test_only_domains_without_such_a_file_are_asked_for_their_disks(monkeypatch,
     connection.createXML(XML.format("shared", tmp_path))
     connection.createXML(XML.format("other", "/srv"))
     monkeypatch.setattr(stats, "FOLDERS", str(tmp_path))
-    monkeypatch.setattr(libvirt.virDomain, "controlInfo", lambda _domain: [libvirt.VIR_DOMAIN_CONTROL_OK])
+    monkeypatch.setattr(libvirt.virDomain, "controlInfo", lambda _domain: [libvirt.VIR_DOMAIN_CONTROL_OK, 0, 0])
     monkeypatch.setattr(libvirt.virDomain, "blockStatsFlags", lambda _domain, _disk: {"rd_bytes": 512, "errs": 0})
     connection.domainListGetStats = lambda domains, groups, _flags: [(one, {"asked": groups}) for one in domains]
     state, both = libvirt.VIR_DOMAIN_STATS_STATE, libvirt.VIR_DOMAIN_STATS_STATE | libvirt.VIR_DOMAIN_STATS_BLOCK
-    assert {domain.name(): found for domain, found in stats.domain_stats(connection, both)} == {
+    with closing(Monitors()) as monitors:
+        answers = stats.domain_stats(connection, connection.listAllDomains(), both, monitors)
+    assert {domain.name(): found for domain, found in answers} == {
         "shared": {"asked": state, "block.count": 1, "block.0.name": "vda", "block.0.rd.bytes": 512},
         "other": {"asked": both},
     }

@@ -1,0 +1,69 @@
+"""No reader on a node ends or hangs in silence."""
+
+from __future__ import annotations
+
+import errno
+import threading
+from contextlib import nullcontext
+from queue import SimpleQueue
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.watch import ceph, watcher
+
+
+@pytest.fixture
+def listener(monkeypatch):
+    """A watcher whose news are in a queue. Its threads go to sleep when the test is over."""
+    for name, seconds in {"RETRY_SECONDS": 0.01, "RECOVERY_SECONDS": 0.5, "CHECK_SECONDS": 0.01}.items():
+        monkeypatch.setattr(watcher, name, seconds)
+    made, news = watcher.Watcher(), SimpleQueue()
+    made.say = lambda **said: news.put(said)
+
+    def until(key):
+        return next(one[key] for one in iter(lambda: news.get(timeout=30), None) if one.get(key) is not None)
+
+    made.until = until
+    return made
+
+
+def test_a_reader_that_fails_is_named_and_begins_again(listener):
+    attempts = []
+
+    def drives(_watcher, bell):
+        attempts.append(1)
+        if len(attempts) < 3:
+            raise TypeError("no status")
+        watcher.pause(bell, 3600)
+
+    listener.start(drives)
+    assert 'raise TypeError("no status")' in listener.until("traceback")
+    listener.start(watcher.readers)
+    assert (listener.until("unheard") or listener.until("unheard")) == {"drives": "TypeError: no status"}
+    assert listener.until("unheard") == {}
+    assert len(attempts) == 3
+
+
+def test_a_reader_that_hangs_is_named_until_it_goes_on(listener):
+    answer = threading.Event()
+
+    def drives(_watcher, bell):
+        answer.wait()
+        watcher.pause(bell, 3600)
+
+    listener.start(drives, patience=0)
+    listener.start(watcher.readers)
+    assert listener.until("unheard") == {"drives": "it gets no answer"}
+    answer.set()
+    assert listener.until("unheard") == {}
+
+
+def test_monitors_without_a_quorum_are_news_and_no_failure(monkeypatch):
+    said = []
+    silent = SimpleNamespace(mon_command=lambda *_command: (-errno.ETIMEDOUT, b"", ""))
+    monkeypatch.setattr(ceph, "connect", lambda: nullcontext(silent))
+    monkeypatch.setattr(ceph, "rados", SimpleNamespace(Error=LookupError))
+    monkeypatch.setattr(ceph, "pause", lambda *_other: next(iter(())))
+    with pytest.raises(StopIteration):
+        ceph.ceph(SimpleNamespace(ceph=True, cluster=True, say=lambda **news: said.append(news)), threading.Event())
+    assert said == [{"ceph": None}]
