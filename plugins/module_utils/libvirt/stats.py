@@ -48,7 +48,8 @@ def disk_counters(domain: Any, xml: str) -> Object:
 def domain_stats(connection: Any, domains: list[Any], groups: int, monitors: Monitors) -> list[tuple[Any, Object]]:
     """Return the statistics of domains. Of those that are busy or stand still, only what libvirt knows by itself."""
     found, others = monitors.ask(domains, partial(_from_qemu, connection, groups))
-    own = libvirt.VIR_DOMAIN_STATS_STATE | libvirt.VIR_DOMAIN_STATS_CPU_TOTAL | libvirt.VIR_DOMAIN_STATS_INTERFACE
+    # Even for the processor's time, libvirt asks QEMU.
+    own = libvirt.VIR_DOMAIN_STATS_STATE | libvirt.VIR_DOMAIN_STATS_INTERFACE
     return found + (connection.domainListGetStats(others, groups & own) if others else [])
 
 

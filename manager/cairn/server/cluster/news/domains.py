@@ -105,7 +105,9 @@ class Domains:
         live, stored = self.definitions.get(name, (None, None))
         known, number, reason = live or stored, figures.get("state.state", 0), figures.get("state.reason", 0)
         active = number not in (0, STOPPED)
-        cpu = self.rates.rate(f"{name}/cpu", at, figures.get("cpu.time", 0) / 1e9) if active else None
+        cpu = (
+            self.rates.rate(f"{name}/cpu", at, figures["cpu.time"] / 1e9) if active and "cpu.time" in figures else None
+        )
         vcpus = known.vcpus if known else 0
         vm = Vm(
             name=name,

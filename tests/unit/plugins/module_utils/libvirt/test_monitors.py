@@ -63,7 +63,7 @@ def node(monkeypatch, tmp_path):
 
 def whole(node):
     """Return whether each domain has all its figures."""
-    groups = libvirt.VIR_DOMAIN_STATS_STATE | libvirt.VIR_DOMAIN_STATS_BALLOON
+    groups = libvirt.VIR_DOMAIN_STATS_STATE | libvirt.VIR_DOMAIN_STATS_CPU_TOTAL
     with closing(monitors.Monitors()) as asker:
         return {
             one.name(): found["whole"]
