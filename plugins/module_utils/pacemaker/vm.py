@@ -25,7 +25,7 @@ from typing import Any, TypeAlias
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.balance.placement import ChosenNode
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import is_arriving, resume_guest
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import is_arriving
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import connect_to, explained, unless_gone
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import (
     OTHER_RELEASE,
