@@ -71,10 +71,13 @@ def ask_libvirt(domain_type: str | None) -> Object:
     with libvirt_connection.explained("libvirt"):
         number = connection.getLibVersion()
         still = standing_still(connection)
-        domains = [one | {"stands_still": True} for one in domains_in_files() if one["name"] in still] if still else []
-        for one in (one for one in connection.listAllDomains() if one.name() not in still):
+        in_files = {one["name"]: one for one in domains_in_files() if one["name"] in still} if still else {}
+        domains = []
+        for one in connection.listAllDomains():
             with libvirt_connection.unless_gone():
-                domains.append(domain(one))
+                # libvirt would wait for such a QEMU before it gave the XML.
+                described = in_files.get(one.name())
+                domains.append(described | {"vcpus": one.info()[3], "stands_still": True} if described else domain(one))
         secrets = dict(secret_digests(connection))
         models = cpu_models(domain_capabilities(connection, domain_type)) if domain_type else None
         connection.close()

@@ -214,7 +214,7 @@ groups:
           page: setup/fencing#test-it
       # The manager's own sentences. Those that exporters report have rules above, which work without the manager.
       - alert: VmDown
-        expr: cairn_problem{kind=~"off|paused|left_paused|stands_still"}
+        expr: cairn_problem{kind=~"off|paused|left_paused|stands_still|disk_lost"}
         for: 5m
         labels: {severity: error, follows: node}
         annotations:
@@ -230,7 +230,9 @@ groups:
           action: Stop or shrink VMs, or add memory or a node. The console shows which VMs would stay off.
           page: vms/placement
       - alert: ClusterProblem
-        expr: cairn_problem{kind!~"off|paused|left_paused|stands_still|reserve|lost|silent|osd|bmc|ceph|ceph[.].*|backup|test|repository|upkeep|cluster|mirror|selftest"}
+        expr: >-
+          cairn_problem{kind!~"off|paused|left_paused|stands_still|disk_lost",
+          kind!~"reserve|lost|silent|osd|bmc|ceph|ceph[.].*|backup|test|repository|upkeep|cluster|mirror|selftest"}
         for: 5m
         labels: {severity: "{{ $labels.level }}", follows: node}
         annotations:
