@@ -152,7 +152,7 @@ verbs:
   - name: rename
     title: Rename a VM
     playbook: vm/rename.yml
-    help: Restarts the VM. It keeps its disks and snapshots. Rename it in the inventory first; Rename on its page does both.
+    help: Restarts the VM. It keeps its disks, snapshots and backups. Rename it in the inventory first; Rename on its page does both.
     page: vms/snapshots
     about: vm
     role: change

@@ -8,26 +8,48 @@ Private to the collection. Programs on the nodes use it without Ansible.
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup import records
+from collections.abc import Mapping
+
+from ansible_collections.cairn.hci.plugins.module_utils.backup import owners, records
 from ansible_collections.cairn.hci.plugins.module_utils.backup.night import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import HOST, Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings, read_settings
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
+from ansible_collections.cairn.hci.plugins.module_utils.operations import identities
+from ansible_collections.cairn.hci.plugins.module_utils.operations.records import Record
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import connection
 
 
-def choose(settings: Settings, name: str, there: list[Object], wanted: list[str]) -> list[str]:
-    """Return the IDs of the wanted backups of a VM; without any, of all, unless the VM is still backed up. Pure."""
-    if not there:
+def backed_up(settings: Settings, store: Store) -> dict[str, Record]:
+    """Return the records of the VMs that still get backups, also of those outside the inventory."""
+    due = {name for name, state in records.read_backups(store).items() if state.get("due") and "/" not in name}
+    known, names = identities.known(store), settings.scheduled() | (due - settings.vms.keys())
+    return {name: known.get(name, Record(unsorted=name)) for name in names if name in known or name in settings.vms}
+
+
+def former(there: Mapping[str, list[Object]], vms: Mapping[str, Record]) -> dict[str, list[Object]]:
+    """Return, by name, the snapshots that are of none of these VMs. Pure."""
+    catalogue = owners.Catalogue(there)
+    used = {one["id"] for name, vm in vms.items() for one in owners.own(catalogue.related(name, vm), vm)}
+    found = {name: [one for one in own if one["short_id"] not in used] for name, own in there.items() if name != HOST}
+    return {name: own for name, own in found.items() if own}
+
+
+def choose(name: str, there: Mapping[str, list[Object]], vms: Mapping[str, Record], wanted: list[str]) -> list[Object]:
+    """Return the wanted snapshots of a name; without any, all of former VMs, unless a VM has the name. Pure."""
+    related = {one["id"] for one in owners.Catalogue(there).related(name, vms.get(name, Record()))}
+    known = [one for own in there.values() for one in own if one["hostname"] == name or one["short_id"] in related]
+    if not known:
         raise ResourceError(f"The repository has no backup of {name}; 'cairn-backup forget' lists former VMs.")
-    if not wanted and name in {HOST, *settings.scheduled()}:
+    unused = [one for own in former(there, vms).values() for one in own if one in known]
+    if not wanted and (name in vms or not unused):
         raise ResourceError(f"{name} is still backed up; give the IDs of the backups to remove.")
-    ids = {one[key]: one["id"] for one in there for key in ("id", "short_id")}
-    if unknown := [one for one in wanted if one not in ids]:
+    by_id = {one[key]: one for one in known for key in ("id", "short_id")}
+    if unknown := [one for one in wanted if one not in by_id]:
         raise ResourceError(f"{name} has no backup {', '.join(unknown)}; see 'cairn-backup points {name}'.")
-    return sorted({ids[one] for one in wanted or ids})
+    return [one for one in known if one["id"] in wanted or one["short_id"] in wanted] if wanted else unused
 
 
 def remove(restic: Restic, store: Store, fsid: str, name: str, wanted: list[str]) -> int:
@@ -36,29 +58,33 @@ def remove(restic: Restic, store: Store, fsid: str, name: str, wanted: list[str]
         raise ResourceError("The nodes can't remove backups (backup_append_only); use restic forget on the server.")
     key, tag = (records.CLUSTER, HOST) if name == HOST else (name, "vm")
     with store.lock(f"backup/{key}"):
-        ids = choose(restic.settings, name, restic.by_name().get(name, []), wanted)
+        going = choose(name, restic.by_name(), backed_up(restic.settings, store), wanted)
         restic.refuse_foreign(fsid, restic.points(name, tag))
-        if name in records.restore_sources(store):
+        if records.restore_sources(store) & {one["hostname"] for one in going}:
             raise ResourceError(f"Disks are still being copied from a backup of {name}; wait until that is done.")
-        restic.run("forget", *ids)
-        left = restic.points(name, tag)
-        if left or name in {HOST, *restic.settings.vms}:
-            records.note_points(store, key, left)
+        restic.run("forget", *(one["id"] for one in going))
+        if wanted or name in restic.settings.vms:
+            records.drop_points(store, key, {one["short_id"] for one in going})
         else:
             store.put(records.OBJECT, {}, [key])
-    return len(ids)
+    return len(going)
 
 
 def main(arguments: list[str]) -> int:
     """Remove backups. Without arguments, list the VMs that have some but get no more."""
     settings = read_settings()
     restic = Restic(settings)
-    if not arguments:
-        for name, own in sorted(restic.by_name().items()):
-            if name not in {HOST, *settings.scheduled()}:
-                say(f"{name}: {len(own)} backups, the last one of {max(one['time'] for one in own)[:10]}")
-        return 0
     with connection(CONNECTION) as cluster, cluster.store(settings.pool) as store:
+        if not arguments:
+            vms = backed_up(settings, store)
+            for name, own in sorted(former(restic.by_name(), vms).items()):
+                ids = (
+                    f"; not known to be of today's {name}: {' '.join(one['short_id'] for one in own)}"
+                    if name in vms
+                    else ""
+                )
+                say(f"{name}: {len(own)} backups, the last one of {max(one['time'] for one in own)[:10]}{ids}")
+            return 0
         number = remove(restic, store, cluster.cluster_id(), arguments[0], arguments[1:])
     say(f"{arguments[0]}: {number} backups removed. Their space is freed after the next nightly check.")
     return 0

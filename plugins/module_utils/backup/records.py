@@ -106,7 +106,9 @@ def drop_points(store: Store, name: str, gone: Container[str]) -> None:
     """Take backups out of a record, by their IDs."""
     if text := store.entries(OBJECT, name).get(name):
         record = json.loads(text)
-        write_backup(store, name, record | {"points": [one for one in record["points"] if one["id"] not in gone]})
+        write_backup(
+            store, name, record | {"points": [one for one in record.get("points", []) if one["id"] not in gone]}
+        )
 
 
 def note_shortages(store: Store, nodes: list[str], own: str, shortages: list[str]) -> None:
@@ -116,9 +118,3 @@ def note_shortages(store: Store, nodes: list[str], own: str, shortages: list[str
     gone = there.keys() - {NODE + node for node in nodes if node != own} - put.keys()
     if gone or any(there.get(name) != record for name, record in put.items()):
         store.write(OBJECT, put, gone)
-
-
-def note_points(store: Store, name: str, found: list[Object]) -> None:
-    """Write into a record, if there is one, which backups the repository has now."""
-    if record := read_backups(store).get(name):
-        write_backup(store, name, record | {"points": merge_points(record.get("points", []), found)})

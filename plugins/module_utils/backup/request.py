@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup import records
+from ansible_collections.cairn.hci.plugins.module_utils.backup import records, undeclared
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import (
     Settings,
     read_settings,
@@ -18,19 +18,24 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import (
 )
 from ansible_collections.cairn.hci.plugins.module_utils.command import run
 from ansible_collections.cairn.hci.plugins.module_utils.health.backups import is_damaged
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Connection
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import connection
 
 GIB = 1 << 30
 
 
-def check_known(names: Iterable[str], settings: Settings) -> None:
+def check_known(names: Iterable[str], settings: Settings, params: Object) -> None:
     """Raise ResourceError for VMs that can't be backed up."""
     require_repository(settings)
+    if set(names) - settings.vms.keys():
+        with Storage(params) as storage, VmFinder(storage, settings.pool, settings.nodes) as finder:
+            settings = undeclared.included(settings, finder)
     if unknown := sorted(set(names) - settings.vms.keys()):
         raise ResourceError(
-            f"{', '.join(unknown)}: the inventory had no such VM with disks in the cluster when site.yml last ran; "
+            f"{', '.join(unknown)}: the cluster has no such VM with disks in its pools; "
             f"there are {', '.join(sorted(settings.vms)) or 'none'}."
         )
 
@@ -38,7 +43,7 @@ def check_known(names: Iterable[str], settings: Settings) -> None:
 def back_up_now(params: Object, check_mode: bool) -> Object:
     """Ask for the backups, and return their state."""
     settings, names = read_settings(), params["name"]
-    check_known(names, settings)
+    check_known(names, settings, params)
     asks = not params["requested"] and not check_mode
     with connection(params) as cluster:
         if asks:

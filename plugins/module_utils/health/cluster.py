@@ -15,9 +15,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.health import ceph as st
 from ansible_collections.cairn.hci.plugins.module_utils.health import nodes, pacemaker
 from ansible_collections.cairn.hci.plugins.module_utils.health.codes import CHECK, problem
 from ansible_collections.cairn.hci.plugins.module_utils.health.etcd import etcd_problems
-from ansible_collections.cairn.hci.plugins.module_utils.health.vms import stray_problems, vm_problems
+from ansible_collections.cairn.hci.plugins.module_utils.health.vms import is_temporary, stray_problems, vm_problems
 from ansible_collections.cairn.hci.plugins.module_utils.health.work import work_problems
 from ansible_collections.cairn.hci.plugins.module_utils.network.protection import MISSING, RULES
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves
 from ansible_collections.cairn.hci.plugins.module_utils.problem import NOTICE, Problem
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
@@ -87,6 +88,10 @@ def judge(
     yield from pacemaker.migration_problems(ha or {})
     yield from stray_problems(plan["vms"], domains if backups else {})
     present = {name for name, vm in plan["vms"].items() if vm["state"] == "present"}
+    defined = {one["name"] for there in domains.values() for one in there} | moves.vms(
+        (ha or {}).get("resources", {})
+    ).keys()
+    present |= {name for name in defined if name not in plan["vms"] and not is_temporary(name)}
     if backups and (bare := sorted(present.difference(plan["storage_vms"], store["backups"]["vms"]))):
         page = "docs/handbook/recovery/backup-alerts.md#vms-without-a-backup"
         yield problem("no_backup", f"{', '.join(bare)}: no backup yet; see {page}")

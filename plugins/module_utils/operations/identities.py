@@ -15,6 +15,7 @@ import json
 import re
 import uuid
 from collections.abc import Collection, Mapping
+from datetime import UTC, datetime
 from typing import cast
 
 from ansible_collections.cairn.hci.plugins.module_utils.operations import records
@@ -29,7 +30,7 @@ PASSPORT = {"identity": re.compile(r"[0-9a-f]{32}"), "instance": re.compile(r"[\
 
 def new() -> Record:
     """Return the record of a VM that has never existed."""
-    return Record(identity=uuid.uuid4().hex)
+    return Record(identity=uuid.uuid4().hex, created=datetime.now(UTC).isoformat(timespec="seconds"))
 
 
 def passport(found: Mapping[str, object]) -> Record:
@@ -40,7 +41,7 @@ def passport(found: Mapping[str, object]) -> Record:
 
 def earlier(name: str, shown: Record) -> Record:
     """Return the record of a VM that has existed before. Its passport is empty if that was before release 2.0."""
-    return new() | shown | Record(unsorted=name)
+    return Record(identity=uuid.uuid4().hex, unsorted=name) | shown
 
 
 def note(name: str, record: Record) -> str:
@@ -52,6 +53,13 @@ def noted(name: str, notes: Mapping[str, str]) -> Record:
     """Return the passport in the notes of a VM's disk. A clone has inherited that of another VM, which is ignored."""
     found = json.loads(notes.get(NOTE, "{}"))
     return passport(found) if found.get("vm") == name else Record()
+
+
+def is_foreign(name: str, record: Record, notes: Mapping[str, str], trashed: str) -> bool:
+    """Whether a disk that went to the trash at a time is that of another VM than the one that has its name now."""
+    if "identity" in record and (shown := noted(name, notes).get("identity")):
+        return shown != record["identity"]
+    return trashed < record.get("created", "")
 
 
 def of(store: Store, name: str) -> Record:

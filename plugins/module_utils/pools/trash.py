@@ -70,7 +70,11 @@ class Trash:
 
     def came_back(self, identity: str) -> bool:
         """Whether a volume was in the trash before."""
-        return self.pool.notes(self._name(identity), identity, CAME_BACK).get(CAME_BACK) == identity
+        return self.notes(identity, CAME_BACK).get(CAME_BACK) == identity
+
+    def notes(self, identity: str, prefix: str) -> dict[str, str]:
+        """Return the notes of a volume whose keys begin with `prefix`."""
+        return self.pool.notes(self._name(identity), identity, prefix)
 
     def needs(self, identity: str) -> Needs:
         """Return what needs a volume."""

@@ -28,6 +28,7 @@ class Found:
     came_back: bool = False  # that one was in the trash before
     busy: bool = False  # a rollback, a renaming or an import has the name
     trash: Sequence[Trashed] = ()  # the newest first
+    foreign: Sequence[Trashed] = ()  # not among these, because they are an earlier VM's and no ID asks for them
     needs: Needs = field(default_factory=Needs)
     fetching: bool = False
 
@@ -50,10 +51,15 @@ def plan(found: Found, wanted: Object, in_use: Users, now: str) -> list[Change]:
 
 def _restore(where: str, found: Found, number: str) -> list[Change]:
     # While it is in both places, a restore was interrupted.
-    is_back = found.number == number if number else found.came_back or not found.trash
+    is_back = found.number == number if number else found.came_back or not (found.trash or found.foreign)
     if found.number and is_back and not found.in_trash(found.number):
         return []
     entry = found.in_trash(number)
+    if entry is None and found.foreign:
+        ids = " or ".join(one["id"] for one in found.foreign)
+        raise ResourceError(
+            f"{where} in the trash is the disk of an earlier VM with this name; to get it, set id to {ids}."
+        )
     if entry is None:
         which = f" with the ID {number}" if number else ""
         raise ResourceError(f"{where}{which} is neither in its pool nor in the trash; only a backup can bring it back.")

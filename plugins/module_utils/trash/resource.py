@@ -11,8 +11,10 @@ from __future__ import annotations
 from datetime import UTC, datetime
 
 from ansible_collections.cairn.hci.plugins.module_utils.base_images.images import sizes_here
+from ansible_collections.cairn.hci.plugins.module_utils.operations import identities
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsFirst
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.operations.records import Record
 from ansible_collections.cairn.hci.plugins.module_utils.pools.disposal import Way, disposing
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, UNFINISHED, path_of
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import TRASHED as IN_TRASH
@@ -20,7 +22,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Elsewh
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage, StorageResource, is_served
 from ansible_collections.cairn.hci.plugins.module_utils.pools.trash import Trashed
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import home_pool
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import home_pool, open_store
 from ansible_collections.cairn.hci.plugins.module_utils.trash.contents import is_image_file, vm_of
 from ansible_collections.cairn.hci.plugins.module_utils.trash.plan import ABSENT, RESTORED, TRASHED, Found, plan
 from ansible_collections.cairn.hci.plugins.module_utils.trash.users import Users, find_users, image_files
@@ -82,12 +84,27 @@ class Trash(ClaimsFirst, StorageResource):
         if self.is_file(item):
             return Found(name if image_files(self.storage, self.params["nodes"], name) else "")
         found = Found(names.get(name, ""), busy=name + HELD in names or name + UNFINISHED in names, trash=trash)
+        if item["state"] == RESTORED and not item["id"] and trash:
+            found.foreign = self.foreign(vm_of(name), trash)
+            found.trash = [one for one in trash if one not in found.foreign]
         found.came_back = bool(found.number) and pool.bin.came_back(found.number)
         # To open such an image, its source must answer.
         found.fetching = item["state"] == TRASHED and bool(found.number) and pool.is_filling(name)
         if item["state"] != RESTORED and not found.fetching and (number := chosen(found, item)):
             found.needs = pool.bin.needs(number)
         return found
+
+    def foreign(self, vm: str, trash: list[Trashed]) -> list[Trashed]:
+        """Return those images in the trash that are not of the VM that has their name now."""
+        with open_store() as store:
+            record = identities.of(store, vm) if store else Record()
+        return [
+            one
+            for one in trash
+            if identities.is_foreign(
+                vm, record, self.storage[one["pool"]].bin.notes(one["id"], identities.NOTE), one["at"]
+            )
+        ]
 
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:
         """Return the change of one image."""

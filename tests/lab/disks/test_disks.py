@@ -147,6 +147,8 @@ def test_an_exported_vm_is_imported_and_takes_the_place_of_the_original(site, de
     play("site", "--tags", "backup")
     record_property("an imported VM", life.live_through(site, IMPORTED, LOGIN))
     hosts[DEBIAN] = own
+    site.refuse("vm_reuse_disks", "site")
+    hosts[DEBIAN] = own | {"vm_reuse_disks": True}
     play("site")
 
 

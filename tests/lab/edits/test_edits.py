@@ -50,7 +50,9 @@ ROOM = frozenset({"cairn.hci.ha : Configure Pacemaker and fencing"})
 IMAGES = frozenset({"cairn.hci.vm : Restore, move, clone, create and grow disks, and write the seeds"})
 DOMAINS = frozenset({"cairn.hci.vm : Define, change, start and stop the VMs of each node"})
 RECORD = frozenset({"cairn.hci.vm : Define, change, start and stop the VMs of the cluster"})
-TRASH = frozenset({"cairn.hci.vm : Move the disks of removed VMs to the trash, and remove their seeds"})
+TRASH = frozenset(
+    {"cairn.hci.vm : Free the names of removed VMs, move their disks to the trash, and remove their seeds"}
+)
 VM = f"vms.hosts.{GUEST}"
 TINY = "vms.hosts.tiny"
 ROOT, DATA = {"size": "4GiB"}, {"size": "1GiB"}

@@ -130,7 +130,7 @@ def renaming_effects(
     off = was["vm_power"] == "stopped"
     how = f"is renamed to {new}, and stays off" if off else f"is shut down, and starts again as {new}"
     yield Effect(
-        text=f"{old} {how}. It keeps its disks and snapshots.",
+        text=f"{old} {how}. It keeps its disks, snapshots and backups.",
         about=old,
         warning=not off,
         code=EffectCode.CHANGED,
@@ -146,8 +146,6 @@ def renaming_effects(
         yield Effect(text=text, about=old, warning=True)
     if changed := [name for name in {**was, **now} if was.get(name) != now.get(name)]:
         yield Effect(text=f"These follow from its name, and change, too: {some(changed)}.", about=old, warning=True)
-    if any(node.get("backup_repository") for node in before.nodes.values()):
-        yield Effect(text=f"Its backups so far keep the name {old}.", about=old)
     for variable in dict.fromkeys(referrers.values()):
         whose = some([name for name, own in referrers.items() if own == variable])
         users = variable == "manager_users"

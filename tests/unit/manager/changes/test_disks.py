@@ -128,3 +128,16 @@ def test_the_way_back_has_the_names_that_the_plan_needs(changes, stored, first, 
     back = changes.revert(done(changes, Edit(host="web1", settings={"vm_disks": second})).id, OPS1)
     disks = changes.inventory.declared(changes.history.get(back.id).commit).vms["web1"]["vm_disks"]
     assert [one.get("name") for one in disks] == names
+
+
+@pytest.mark.parametrize("empty", [False, True])
+def test_the_way_back_asks_for_the_old_disks_unless_they_are_made_anew(changes, empty):
+    back = changes.revert(done(changes, TRASH).id, OPS1, empty_disks=empty)
+    assert ("vm_reuse_disks: true" in back.diff) != empty
+
+
+def test_a_new_vm_that_asks_for_kept_disks_is_told_that_it_gets_them(changes, stored):
+    stored.add("vms/old1.disk0")
+    settings = {"vm_disks": [{"size": "20GiB"}], "vm_reuse_disks": True, "ansible_host": "192.0.2.177"}
+    record = changes.drafts.edit([Edit(host="old1", new=True, settings=settings)], OPS1)
+    assert "old1 gets from the pool, with the data that is there: disk0." in [one.text for one in record.foretold]

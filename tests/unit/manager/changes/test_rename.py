@@ -67,7 +67,7 @@ def test_the_prediction(bring, runs):
     assert texts(rename(Changes(bring(called(FILES, "web1")), runs))) == [
         "hosts, line 28 mentions web1, and stays as it is.",
         "hosts, line 29 mentions web1, and stays as it is.",
-        "web1 is shut down, and starts again as www1. It keeps its disks and snapshots.",
+        "web1 is shut down, and starts again as www1. It keeps its disks, snapshots and backups.",
         "It gets a new MAC address in inner; adapt fixed DHCP leases.",
         "vm_start_after of db1 gets the new name.",
         "vm_from of web10 gets the new name.",

@@ -93,3 +93,17 @@ def test_a_tenant_is_offered_only_their_settings(site: Site, page: str) -> None:
     tenant = site.user("shop1")
     offered = {name for names in re.findall(r'/settings/([\w,]+)"', tenant.get(page).text) for name in names.split(",")}
     assert {"vm_memory"} <= offered <= set(tenant.get("/api/v1/settings").json()["vm"])
+
+
+def test_a_tenant_gets_nothing_of_an_earlier_vm_with_the_name(site: Site) -> None:
+    admin, tenant = site.user("ops1"), site.user("shop1")
+    site.apply(admin, site.propose(admin, host="erp1", remove=True))
+    site.apply(admin, site.propose(admin, host="erp1", new=True, group="shop"))
+    for point in (site.cluster.saved("erp1").backups[-1].id, "2999-01-01", ""):
+        answers = {"over": "erp1"} | ({"point": point} if point else {})
+        site.post(tenant, "runs", 404, {"verb": "restore_over", "answers": answers})
+        source = {"vm_from": f"backup:erp1@{point}".rstrip("@")}
+        site.post(
+            tenant, "changes", 404, {"edits": [{"host": "copy", "new": True, "group": "shop", "settings": source}]}
+        )
+    site.post(tenant, "changes", 403, {"edits": [{"host": "erp1", "settings": {"vm_reuse_disks": True}}]})

@@ -211,7 +211,7 @@ def test_no_code_reads_the_words_of_our_errors() -> None:
     assert found <= {"CERTIFICATE_VERIFY_FAILED", "errno 110", "no matching ID", "hostvars", "'utf-8' codec"}
 
 
-@pytest.mark.parametrize(("backups", "expected"), [(True, {"undeclared:old": False}), (False, {})])
+@pytest.mark.parametrize(("backups", "expected"), [(True, {"undeclared:old": False, "no_backup": False}), (False, {})])
 def test_only_verify_names_vms_outside_the_inventory(backups, expected) -> None:
     running = [{"name": name, "power": "running"} for name in ("web1", "old", "cairn-proof-a")]
     domains = {"node1": [*running, {"name": "off", "power": "stopped"}]}
@@ -226,7 +226,7 @@ GUEST = {"name": "selftest-0123abcd-a", "uuid": guest_uuid("selftest-0123abcd-a"
     ("domain", "expected"),
     [
         ({"name": "web1", "power": "paused", "disk_fails": True}, {"paused:web1": True, "power:web1": True}),
-        ({"name": "old", "power": "paused", "disk_fails": True}, {"undeclared:old": False}),
+        ({"name": "old", "power": "paused", "disk_fails": True}, {"undeclared:old": False, "no_backup": False}),
         (GUEST | {"power": "stopped"}, {"selftest:selftest-0123abcd-a": False}),
         (GUEST | {"power": "running", "uuid": "another"}, {"undeclared:selftest-0123abcd-a": False}),
     ],

@@ -8,6 +8,7 @@ from datetime import datetime
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.health.codes import BACKUPS
+from ansible_collections.cairn.hci.plugins.module_utils.health.vms import is_temporary
 from fastapi import APIRouter
 from fastapi.responses import Response
 
@@ -102,7 +103,10 @@ def results(view: View, show: str = "") -> dict[str, Any]:
     """List the last backup of each VM, the worst first."""
     node, rows = next(iter(view.declared.nodes.values()), {}), []
     storage = view.declared.groups.get("storage_vms", [])
-    for name, vm in view.declared.vms.items():
+    others = {
+        vm.name: {"vm_state": "present", "vm_backup": "daily"} for vm in view.state.vms if not is_temporary(vm.name)
+    }
+    for name, vm in {**others, **view.declared.vms}.items():
         if vm["vm_state"] != "absent" and name not in storage:
             saved, schedule = (
                 view.parts.cluster.saved(name),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.health.vms import is_temporary
 from fastapi import APIRouter
 from fastapi.responses import RedirectResponse, Response
 
@@ -70,7 +71,7 @@ def facts(view: View) -> dict[str, Any]:
     declared = view.parts.inventory.declared().vms
     off = [vm.name for vm in state.vms if not picture.has_memory(vm)]
     ready = [node for node in state.nodes if node.state == NodeState.ONLINE]
-    saved = [vm.backup for vm in state.vms if vm.declared and vm.backup]
+    saved = [vm.backup for vm in state.vms if vm.backup]
     return {
         "state": state,
         "running": len(state.vms) - len(off),
@@ -80,7 +81,7 @@ def facts(view: View) -> dict[str, Any]:
         "room": sum(node.room for node in ready),
         "away": [node for node in state.nodes if node not in ready],
         "voting": [node for node in state.nodes if node.state in (NodeState.ONLINE, NodeState.DRAINED)],
-        "unsaved": [vm.name for vm in state.vms if vm.declared and not vm.backup],
+        "unsaved": [vm.name for vm in state.vms if not (vm.backup or is_temporary(vm.name))],
         "saved": len(saved),
         "oldest": min(saved, default=None),
         "last": entries.established(view),

@@ -11,8 +11,10 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.mirror import guard, job, point, promote, record, sender
 from ansible_collections.cairn.hci.plugins.module_utils.mirror import vm as mirrored
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import RECORD, Held
+from ansible_collections.cairn.hci.plugins.module_utils.operations import identities
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.passports import Passports
 from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephStore
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Taken
 
@@ -96,6 +98,21 @@ def send(here, there, now, store=None):
     )
     finder.store = store or CephStore(Ioctx())
     return sender.Mirror(finder, SETTINGS, there).send(web1(*here), held(*here, listed=tuple(here)))
+
+
+def test_the_identity_goes_to_the_other_cluster_on_the_first_disk(done, monkeypatch):
+    Cluster(monkeypatch).other("a", {"web1": "migration"})
+    disk, store, own = Disk({OLD: [FIRST]}), CephStore(Ioctx()), identities.new()
+    identities.renew(store, {"web1": own})
+    opened = SimpleNamespace(set_note=disk.metadata_set)
+    monkeypatch.setattr(Passports, "notes", lambda *_note: {})
+    storage = type("Storage", (dict,), {"volume": lambda *_path: nullcontext(opened)})
+    storage = storage(vms=SimpleNamespace(is_filling=lambda _name: False))
+    monkeypatch.setattr(sender, "Passports", lambda _storage, home: Passports(storage, home))
+    send({FIRST: disk}, {FIRST: Disk({OLD: [FIRST]})}, web1(FIRST), store)
+    copies = held(FIRST, site="west", copy=True, listed=(FIRST,))
+    promote.Promotion(Pools({FIRST: disk}), SETTINGS, copies).run(forced=True, seconds=0)
+    assert identities.of(done.store, "web1")["identity"] == own["identity"]
 
 
 def test_a_point_is_postponed_while_the_vm_migrates(done, monkeypatch, capsys):
