@@ -66,7 +66,7 @@ def written(file: Path, secret: str) -> str:
 
 def try_access(access: Object) -> str:
     """Return the ID of a repository, or nothing if there is to be none. Raise ResourceError if it won't do."""
-    given = {name: access[name] or None for name in ("repository", "password", "cache")}
+    given: Object = {name: access[name] or None for name in ("repository", "password", "cache")}
     settings = Settings(
         "", [], environment=access["environment"], append_only=False, window="", rate=0, vms={}, **given
     )
