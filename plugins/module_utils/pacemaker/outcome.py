@@ -49,13 +49,16 @@ def await_powers(
     wait goes on until `seconds` pass without progress, be it a probe or a start that begins. Pacemaker also shows a VM
     as stopped if it has yet to probe it, so `running`, the names of libvirt's domains, has the last word.
     """
-    if not powers or _arrive_soon(powers, running):
-        return
+    if powers and not _arrive_soon(powers, running):
+        _follow(powers, since, seconds, running)
+
+
+def _follow(powers: dict[str, str], since: float, seconds: float, running: Callable[[], Iterable[str]]) -> None:
+    """Follow Pacemaker for as long as it makes progress."""
     late, silent = dict.fromkeys(powers, ""), ""
     old: dict[str, str] = {}
     left: list[int] = []  # Falls with each start that begins, and each VM and probe that is done.
-    busy = time.monotonic()
-    uncleared = {name for name, power in powers.items() if power != "stopped"}
+    busy, uncleared = time.monotonic(), {name for name, power in powers.items() if power != "stopped"}
 
     def done() -> bool:
         nonlocal late, old, busy, silent
@@ -77,11 +80,10 @@ def await_powers(
             late = {name: "" for name in running() if powers.get(name) == "stopped"}
         work = 2 * len(late) - len(cib.findall(".//lrm_resource"))
         left.extend((work, work - sum(resource_id(name) in starting for name in late)))
-        if late and not cli.is_idle(shown):
-            # After a failure, it tries again, and then on other nodes.
-            busy = time.monotonic()
-            return False
-        return all(late.values()) or time.monotonic() - busy > CALM
+        # After a failure, it tries again, and then on other nodes.
+        is_idle = not late or cli.is_idle(shown)
+        busy = busy if is_idle else time.monotonic()
+        return is_idle and (all(late.values()) or time.monotonic() - busy > CALM)
 
     while not wait(done, seconds, pause=max(LOOK, PAUSE * len(powers))) and any(now < left[0] for now in left):
         left = [min(left)]
