@@ -13,3 +13,9 @@ bugfixes:
   - manager - A push no longer warns that the manager is in the group ``manager``. The title of a refused change has the value that was asked for.
   - manager - VMs that are being stopped or removed no longer count as VMs that the loss of a node would leave off.
   - The examples of the modules for users run as they are written; those of ``vm`` and ``domain`` start their VMs.
+security_fixes:
+  - manager - A namesake at the OpenID provider is no longer a declared user who has a password or tokens.
+  - manager - A tenant's copy of a VM has the networks and security groups of its original, instead of those of the group.
+breaking_changes:
+  - manager - A user in ``manager_users`` who has a password or tokens, and also logs in at the OpenID provider, needs ``oidc_subject``. The refused login shows the value; the password keeps working.
+  - manager - A new VM with ``vm_from`` and without ``vm_nics``, by the API or ``cairn vm add``, gets the interfaces of its original. Give ``vm_nics`` for others.

@@ -22,6 +22,11 @@ argument_specs:
             description:
               - The hash of the password. C(openssl passwd -6) prints it.
               - Without one, the user needs a token, an SSH key, or an account in O(manager_ldap) or at the provider in O(manager_oidc).
+          oidc_subject:
+            type: str
+            description:
+              - The claim C(sub) of the user's account at the provider in O(manager_oidc). No other account can then be this user.
+              - A user with a password or with tokens needs it in order to log in there. A refused login shows it.
           role:
             type: str
             choices: [look, operate, change]

@@ -139,6 +139,11 @@ def person_of(users: Users, provider: OpenId, sources: Sequence[Mapping[str, Any
     if not name or not isinstance(name, str | int):
         raise Forbidden(_lacks(provider, "name_claim", sources))
     declared = users.people.called(name := str(name))
+    if declared and not declared.accepts(subject := claim(sources, "sub")):
+        raise Forbidden(
+            f"The manager has its own user {declared.name}. If that is you, log in with your password, or let "
+            f"somebody set oidc_subject: '{subject}' for you in manager_users."
+        )
     if declared and declared.name == name:
         return declared
     given = claim(sources, provider.role_claim) if provider.role_claim else []

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Sequence
 from itertools import product
 from typing import Any
@@ -10,6 +9,7 @@ from typing import Any
 from cairn.errors import Forbidden, Missing, Refused
 from cairn.models import Change, Edit, Role, Run, User, Verb
 from cairn.server.access.scope import check_vm, no_vm
+from cairn.server.inventory.origin import FROM, copied_interfaces
 from cairn.server.manager import Manager
 from cairn.server.people import ITSELF, Users
 from cairn.server.people.tenant import tenancy_of
@@ -37,8 +37,6 @@ TENANTS = {
 
 # The kinds of questions whose answers can't reach beyond the VMs that a run is about.
 HARMLESS = {"vm", "vms", "choice", "snapshot", "point"}
-# A VM's disks come from another VM, or one of its snapshots: web1@before-upgrade; or from a backup: backup:web1@ID.
-FROM = re.compile(r"(?P<backup>backup(?::|(?=@)|$))?(?P<vm>[^@]*)(?:@(?P<point>.*))?")
 
 # Groups of VMs that are parts of the cluster. Who is root in one of them is root on all nodes, or reads all disks.
 VITAL = ("manager", "storage_vms")
@@ -98,6 +96,8 @@ def _check_tenants_edit(users: Users, user: User, edit: Edit) -> None:
     if edit.settings.get("vm_from"):
         check_source(users, user, edit)
     once = {"vm_delete_disks"} if edit.remove else {"vm_reuse_disks"} if edit.new else set()
+    if (nics := edit.settings.get("vm_nics")) is not None and nics == copied_interfaces(users.declared, edit):
+        once.add("vm_nics")
     if foreign := sorted(set(edit.settings) - TENANTS - once):
         what = ", ".join(foreign) + (hint(foreign[0], TENANTS, 0.8) or ".")
         raise Forbidden(f"{edit.host}: only users with rights for the whole cluster may set {what}")

@@ -23,6 +23,7 @@ from cairn.server.access.rights import TENANTS
 from cairn.server.api.common import Limit, VmName
 from cairn.server.cluster.picture.networks import networks
 from cairn.server.inventory.files.rules import settings_of
+from cairn.server.inventory.inherited import like_original
 from cairn.server.inventory.networks.kinds import KINDS
 from cairn.server.manager import Manager, Parts
 
@@ -76,7 +77,8 @@ def propose(proposal: StrictProposal, parts: Parts, user: CurrentUser) -> Change
         text = f"The request has {len(proposal.edits):,} edits, and the limit is {EDITS:,}; make several changes."
         raise Refused(Problem(text=text, field="edits"))
     check_edits(parts.users, user, proposal.edits)
-    return _show(user, parts.changes.propose(proposal.edits, user, proposal.title or None))
+    edits = [like_original(parts.inventory, edit) for edit in proposal.edits]
+    return _show(user, parts.changes.propose(edits, user, proposal.title or None))
 
 
 @router.get("/changes/{change}")

@@ -13,6 +13,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import ne
 from cairn.errors import Refused
 from cairn.models import Edit
 from cairn.server.inventory.declared import Declared, implied
+from cairn.server.inventory.origin import copied_interfaces
 
 if TYPE_CHECKING:
     from cairn.server.inventory.inventory import Inventory
@@ -59,6 +60,14 @@ def _ask(inventory: Inventory, commit: str, group: str) -> Inherited:
     given = after.given.get(name, set())
     values = {key: value for key, value in after.vms.get(name, {}).items() if key in given}
     return Inherited(before, values, after.order.get(name, ()))
+
+
+def like_original(inventory: Inventory, edit: Edit) -> Edit:
+    """Return an edit in which a copy that names no interfaces has those of its original, instead of its group's."""
+    nics = copied_interfaces(inventory.declared(), edit)
+    if nics is None or edit.settings.get("vm_nics") is not None:
+        return edit
+    return edit.model_copy(update={"settings": edit.settings | inherited(inventory, edit.group).own({"vm_nics": nics})})
 
 
 def set_by_groups(declared: Declared, host: str) -> dict[str, str]:

@@ -30,11 +30,16 @@ class Person(BaseModel):
     vms: list[str] | None = None  # VMs and groups of VMs; None means all
     ssh_keys: list[str] = []  # for the inventory's repository
     tokens: list[DeclaredToken] = []
+    oidc_subject: str = ""  # the claim sub of the only account at the provider that is this user
+
+    def accepts(self, subject: object) -> bool:
+        """Whether an account at the provider with this user's name is this user. A local one needs more than a name."""
+        return subject == self.oidc_subject if self.oidc_subject else not (self.password or self.tokens)
 
     def stamp(self) -> str:
         """Change whenever the user has to log in again."""
         rights = self.model_dump_json(include={"name", "password", "role", "vms"})
-        return hashlib.sha256(rights.encode()).hexdigest()
+        return hashlib.sha256((rights + self.oidc_subject).encode()).hexdigest()
 
 
 class OpenId(BaseModel):

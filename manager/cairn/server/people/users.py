@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 from cairn.errors import Forbidden, NotLoggedIn, Refused
 from cairn.models import Problem, Program, Role, Trust, User
+from cairn.server.inventory.declared import Declared
 from cairn.server.inventory.quotas import only_for
 from cairn.server.people.attempts import Attempts
 from cairn.server.people.directory import Directory
@@ -58,9 +59,14 @@ class Users:
         return Directory.model_validate_json(file.read_bytes()) if file.exists() else None
 
     @property
+    def declared(self) -> Declared:
+        """What the inventory declares."""
+        return self._inventory.declared()
+
+    @property
     def groups(self) -> dict[str, list[str]]:
         """The groups of the inventory, with their hosts."""
-        return self._inventory.declared().groups
+        return self.declared.groups
 
     def person(self, name: str) -> Person | None:
         """Return a declared user."""

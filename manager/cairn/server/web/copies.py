@@ -9,11 +9,12 @@ from itertools import count
 from typing import Any
 
 from cairn.errors import Missing
-from cairn.models import Backup, Saved, Setting, Snapshot
-from cairn.server.access.rights import FROM, TENANTS, VITAL
+from cairn.models import Backup, Saved, Snapshot
+from cairn.server.access.rights import TENANTS, VITAL
 from cairn.server.inventory import Declared
 from cairn.server.inventory.declared import SHARED
 from cairn.server.inventory.files.losses import words_in
+from cairn.server.inventory.origin import FROM, interfaces_like
 from cairn.server.texts import HIDDEN
 from cairn.server.web.fields import label
 from cairn.words import Clock, names
@@ -22,8 +23,6 @@ from cairn.words import Clock, names
 OWN = ("ansible_host", "vm_from", *SHARED, "vm_power", "vm_state", "vm_delete_disks", "vm_reuse_disks")
 # Only one VM can have a device of a node.
 DEVICES = re.compile(r"vm_\w*devices")
-# What no two interfaces may have.
-UNIQUE = ("mac", "address", "floating")
 
 
 @dataclass(frozen=True)
@@ -58,27 +57,19 @@ def copy_of(source: str, declared: Declared, saved: Callable[[str], Saved], cloc
         text += f", {_moment(point, there, vm, clock)}"
     groups = [name for name in declared.order.get(vm, []) if name != "all" and name not in VITAL]
     group = groups[-1] if groups else "vms"
-    settings, left_out = {}, []
-    twin = not declared.vms[vm]["vm_image"]
-    if twin:
+    if not declared.vms[vm]["vm_image"]:
         text += ". Without cloud-init, it has the same name and addresses, so it starts with its cables unplugged"
+    nics, left_out = interfaces_like(declared, vm), []
+    settings: dict[str, Any] = {} if nics is None else {"vm_nics": nics}
     for each in declared.settings(vm):
-        if each.default or each.name in OWN or each.group in ("all", "vms", group):
+        if each.default or each.name in (*OWN, "vm_nics") or each.group in ("all", "vms", group):
             continue
         foreign = not whole and each.name not in TENANTS
         if foreign or DEVICES.fullmatch(each.name) or any(HIDDEN in word for word in words_in(each.value)):
             left_out.append(label(each.name))
         else:
-            settings[each.name] = declared.lean(each.name, _value(each, twin=twin))
+            settings[each.name] = declared.lean(each.name, each.value)
     return Copy(source, vm, f"{text}.", group, settings, left_out)
-
-
-def _value(setting: Setting, *, twin: bool) -> Any:
-    """Return the value for another VM. A `twin` has no cloud-init, which would give it other addresses."""
-    if setting.name != "vm_nics" or not isinstance(setting.value, list):
-        return setting.value
-    nics = [{key: value for key, value in nic.items() if key not in UNIQUE or value == "dhcp"} for nic in setting.value]
-    return [nic | {"link": False} for nic in nics] if twin else nics
 
 
 def _moment(point: str, there: Collection[Snapshot | Backup], vm: str, clock: Clock) -> str:

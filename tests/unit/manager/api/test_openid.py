@@ -13,7 +13,7 @@ import pytest
 from cairn.models import Role
 from cairn.server.access import openid
 from cairn.server.manager import Manager
-from cairn.server.people.person import OpenId, People, Person
+from cairn.server.people.person import DeclaredToken, OpenId, People, Person
 from fastapi.testclient import TestClient
 
 from ..conftest import Visit
@@ -33,6 +33,19 @@ def provider(manager: Manager) -> Iterator[Provider]:
         manager.settings.users.write_text(People(users=manager.users.people.users, oidc=oidc).model_dump_json())
         yield found
         found.shutdown()
+
+
+def rewrite(manager, **edit):
+    """Change all declared users."""
+    people = manager.users.people
+    users = [one.model_copy(update=edit) for one in people.users]
+    manager.settings.users.write_text(People(users=users, oidc=people.oidc).model_dump_json())
+
+
+@pytest.fixture(autouse=True)
+def bound(provider, manager):
+    """The declared users have passwords, and are bound to the provider's only account."""
+    rewrite(manager, oidc_subject="1")
 
 
 def log_in(client: TestClient, to: str = "/vms") -> httpx.Response:
@@ -58,6 +71,25 @@ def test_the_provider_says_who_it_is(
     provider.person, client = claims, visit()
     assert log_in(client).headers["location"] == "/vms"
     assert me.items() <= client.get(ME).json().items()
+
+
+@pytest.mark.parametrize(
+    ("user", "status"),
+    [
+        ({"oidc_subject": ""}, 401),
+        ({"oidc_subject": "2"}, 401),
+        ({"oidc_subject": "2", "password": "", "tokens": []}, 401),
+        ({"oidc_subject": "", "password": "", "tokens": [DeclaredToken(name="ci", hash="0" * 64)]}, 401),
+        ({"oidc_subject": "", "password": "", "tokens": []}, 200),
+        ({}, 200),
+    ],
+)
+def test_a_namesake_is_not_the_local_user(visit, provider, manager, user, status):
+    rewrite(manager, **user)
+    for name in ("ops1", "Ops1"):
+        provider.person, client = {"preferred_username": name, "groups": "admins"}, visit()
+        assert ("oidc_subject" in log_in(client).text) == (status == 401)
+        assert client.get(ME).status_code == status
 
 
 @pytest.mark.parametrize("claims", [{"preferred_username": "eve", "groups": ["guests"]}, {"groups": "admins"}])

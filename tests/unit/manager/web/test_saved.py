@@ -101,7 +101,7 @@ def test_a_copy_shares_nothing_that_must_be_unique(bring: Bring) -> None:
     assert copy.note == "Not copied: First-start settings (cloud-config) and PCI devices."
     assert "snapshot before-upgrade" in copy.text
     tenant = copy_of("web1", declared, there, CLOCK, whole=False)
-    assert set(tenant.settings) == {"vm_memory", "vm_disks"}
+    assert set(tenant.settings) == {"vm_memory", "vm_disks", "vm_nics"}
     for wrong in ("web9", "web1@gone", "backup:web1@gone", "backup"):
         with pytest.raises(Missing):
             copy_of(wrong, declared, there, CLOCK, whole=True)

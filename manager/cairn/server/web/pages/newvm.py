@@ -12,15 +12,15 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from fastapi import APIRouter
 from fastapi.responses import Response
 
-from cairn.errors import Refused
+from cairn.errors import Forbidden, Refused
 from cairn.models import Edit, Problem, Role
-from cairn.server.access.rights import FROM
 from cairn.server.changes.disks import pools_of
 from cairn.server.inventory.files.losses import words_in
 from cairn.server.inventory.files.rules import objection
 from cairn.server.inventory.inherited import Inherited, inherited
+from cairn.server.inventory.origin import FROM, UNIQUE
 from cairn.server.texts import HIDDEN
-from cairn.server.web.copies import UNIQUE, Copy, copy_of, free_name
+from cairn.server.web.copies import Copy, copy_of, free_name
 from cairn.server.web.entries import change_of
 from cairn.server.web.fields import Field, vm_fields
 from cairn.server.web.firstlogin import login, user_of, without_password
@@ -159,6 +159,8 @@ def create(view: Look, given: Answers) -> Response:
     groups = _groups(view, copy)
     group = given.get("group") or groups[0]
     view.check(Role.CHANGE, group)
+    if copy and "network" in given and not view.whole:
+        raise Forbidden("A copy has the networks of its original; only users of the whole cluster may choose others.")
     base, notes = inherited(view.parts.inventory, group), {}
 
     def make() -> list[Edit]:
