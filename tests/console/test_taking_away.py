@@ -20,6 +20,7 @@ def test_rename(console: Console, tmp_path: Path) -> None:
     console.close()
     console.see("main h1", "^share1$")
     console.see(".lead p", "^Runs on")
+    assert console.browser.current_url.endswith("/vms/share1")
 
 
 def test_a_detached_disk_only_comes_back_when_asked_for(console: Console, tmp_path: Path) -> None:
