@@ -1,5 +1,11 @@
 ---
+minor_changes:
+  - >-
+    manager - Setup in the console's menu has pages for backups with the last result of each VM, for the receivers of alerts, for pools and for quotas.
+    The search finds them, and a tenant sees their own quota.
+  - manager - New secrets of the nodes and of receivers are written encrypted if the manager has ``manager_vault_password``.
 bugfixes:
+  - manager - A tenant with a quota can be removed; the quota goes in the same commit.
   - >-
     manager - The first sentence of the console, the page of all clusters and the health in ``cairn status`` and in the metric ``cairn_health``
     count a problem until it is over, also if somebody has acknowledged it. An acknowledgement can be taken back, and a problem links to its node or VM.

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 
 from .steps import Console
+from .test_tasks import ask
 
 
 def test_ticks_outlast_the_filter(console: Console) -> None:
@@ -26,10 +28,10 @@ def test_a_laptop_shows_console_and_memory_without_scrolling(console: Console, r
         assert all(console.one(css).rect["y"] < 700 for css in (".console .btn", "a[href$=vm_memory]"))
 
 
-def test_the_page_of_a_removed_vm_gives_way(console: Console) -> None:
+def test_a_page_gives_way_when_somebody_else_renames_or_removes_its_vm(console: Console) -> None:
     console.open("/vms/proxy1")
-    console.press("More", ".actions")
-    console.press("Remove", ".actions")
-    console.apply("Remove")
-    console.close()
-    console.see("main h1", "^VMs$")
+    for edit, title in (({"host": "proxy1", "new_name": "gate1"}, "gate1"), ({"host": "gate1", "remove": True}, "VMs")):
+        change = ask(console, "changes", {"edits": [edit]})
+        ask(console, f"changes/{change['id']}/apply")
+        console.see("main h1", f"^{title}$")
+        console.wait(lambda: not console.browser.find_elements(By.CSS_SELECTOR, "main .running"), "the end of its task")

@@ -115,6 +115,7 @@ class Field:
     options: dict[str, Field] = field(default_factory=dict)  # of each item, if it is a list of disks or networks
     required: bool = False
     quota: str = ""  # what is left for it
+    secret: bool = False  # the browser keeps no copy of it
 
     @property
     def nothing(self) -> Any:

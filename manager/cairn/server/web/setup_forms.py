@@ -89,7 +89,7 @@ def _ask(view: View, form: SetupForm, page: str) -> Response:
 
     def explained(one: Field) -> Field:
         stays = " Empty keeps the present one." if secret.get(one.name) else ""
-        return replace(one, help=f"{one.help}{stays} {kept}") if one.name in secret else one
+        return replace(one, help=f"{one.help}{stays} {kept}".strip(), secret=True) if one.name in secret else one
 
     context = {
         "title": form.title,

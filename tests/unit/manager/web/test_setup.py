@@ -60,6 +60,7 @@ def test_menu_and_search_find_the_pages(visit: Visit) -> None:
 def test_backups_are_set_up(desk: Desk) -> None:
     assert "Nothing is backed up." in desk.text("/backups")
     assert "same password" in desk.send("/backups/repository", REPOSITORY | {"again": "typo"})
+    assert desk.text("/backups/repository").count(" data-secret>") == 2
     applied(desk, "/backups/repository", REPOSITORY | {"backup_ssh_key": f"a\r\n{SECRET}"})
     assert desk.send("/backups/repository") == ""
     applied(desk, "/backups/repository", {"backup_window": "01:00-05:00"})
@@ -106,6 +107,13 @@ def test_pools_come_and_go(desk: Desk) -> None:
     assert applied(desk, "/pools/of/bulk/remove").title == "nodes: pool bulk removed"
     assert written(desk, "nodes")["storage_pools"] == {"fast": {"kind": "local", "devices": ["/dev/disk/by-id/ata-*"]}}
     assert re.findall(r'href="/pools/of/(\w+)/remove"', desk.text("/pools")) == ["fast"]
+
+
+def test_a_share_brings_the_fencing_that_it_needs(visit: Visit, manager: Any) -> None:
+    client = visit("ops1")
+    assert "This also sets ha_storage_fencing" in client.get("/pools/new/nfs").text
+    change = manager.changes.get(client.post("/pools/new/nfs", data=NAS).headers["location"].rpartition("/")[2])
+    assert (change.problems, change.edits[0].settings["ha_storage_fencing"]) == ([], "with")
 
 
 def test_a_pool_is_written_where_the_nodes_have_theirs(bring: Bring) -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CEPH
+from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES, CEPH
 from fastapi import APIRouter
 from fastapi.responses import Response
 
@@ -58,6 +58,11 @@ KINDS: dict[str, tuple[str, str, tuple[Field, ...]]] = {
     "local": ("Local", "The nodes' own disks. A VM goes down with its node.", (DEVICES,)),
 }
 WITHIN: dict[str, Keys] = {one.name: ("iscsi", one.name) for one in ISCSI}
+FENCING = "ha_storage_fencing"
+SWITCHED_OFF = (
+    f"This also sets {FENCING}: with, because a lost node could go on writing to such a pool. Then no VM starts "
+    "elsewhere before a BMC or a watchdog has switched its node off."
+)
 router = APIRouter()
 
 
@@ -108,7 +113,11 @@ def create(view: View, kind: str) -> SetupForm:
     fixed: dict[Keys, Any] = {(variable, ""): {} if kind == CEPH else {"kind": kind}}
     if not view.declared.has_ceph and len(there) == 1:
         fixed["storage_default_pool",] = there[0]
-    return SetupForm(f"New pool: {title}", (variable,), fields, (), WITHIN, NAME, there, fixed, "Create")
+    can, fencing = CAPABILITIES[kind], {node.get(FENCING) for node in view.declared.nodes.values()}
+    if view.declared.has_ceph and not (can.local or can.fences) and fencing != {"with"}:
+        fixed[FENCING,] = "with"
+    remarks = [SWITCHED_OFF] if (FENCING,) in fixed else []
+    return SetupForm(f"New pool: {title}", (variable,), fields, (), WITHIN, NAME, there, fixed, "Create", remarks)
 
 
 @setup_form(router, "/pools/of/{name}")

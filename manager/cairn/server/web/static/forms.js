@@ -91,7 +91,7 @@ document.addEventListener("htmx:beforeSwap", ({ detail }) => {
 
 // What was typed outlasts a new login, apart from passwords. So it does Back from the error page of a plain form.
 export function keep(onlyBack = false) {
-  const values = controls().map((field) => [field.name, field.matches("[type=password], .masked") ? "" : valueOf(field)]);
+  const values = controls().map((field) => [field.name, field.matches("[type=password], .masked, [data-secret]") ? "" : valueOf(field)]);
   sessionStorage.setItem(KEPT, JSON.stringify({ address: location.href, values, onlyBack }));
 }
 
