@@ -50,8 +50,8 @@ def show(view: Look) -> Response:
     return view.page("pages/alerts.html")
 
 
-@part("alerting")
-@part("receivers")
+@part("alerting", every=2)
+@part("receivers", every=2)
 def receiving(view: View) -> dict[str, Any]:
     """List the receivers, each with the result of the last test."""
     known = view.parts.cluster.receivers

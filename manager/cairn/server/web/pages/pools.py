@@ -46,7 +46,6 @@ KINDS: dict[str, tuple[str, str, tuple[Field, ...]]] = {
         (
             Field("server", "text", "Server", "Its name or address."),
             Field("path", "text", "Share", "Its path on the server, such as /srv/vms."),
-            Field("options", "names", "Mount options", "Such as nconnect=4."),
         ),
     ),
     "san": (
