@@ -23,7 +23,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.report import (
     macs,
     volumes,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.operations import custody, identities, records
+from ansible_collections.cairn.hci.plugins.module_utils.operations import custody, records
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Connection, Store
 
 OBJECT = "cairn.vms"
@@ -49,13 +49,11 @@ def interfaces(connection: Connection, pools: set[str]) -> dict[str, Any]:
     isolated, addresses, versions, sizes = [], {}, {}, {}
     connected: dict[str, list[str]] = {}
     relocations: dict[str, Any] = {}
-    identified: list[str] = []
     paths: dict[str, list[str]] = {}
     noted: dict[str, records.Record] = {}
     for pool in pools:
         with connection.store(pool) as store:
             texts = read(store)[0]
-            identified += identities.known(store)
             relocations |= custody.summary(store)
             noted |= records.read(store)
         for name, text in texts.items():
@@ -70,7 +68,6 @@ def interfaces(connection: Connection, pools: set[str]) -> dict[str, Any]:
     return {
         "isolated_vms": sorted(isolated),
         "bridge_vms": connected,
-        "vm_identities": sorted(identified),
         "vm_macs": addresses,
         "vm_hardware": versions,
         "vm_sizes": sizes,

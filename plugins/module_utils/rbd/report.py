@@ -31,7 +31,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import MissingL
 
 NOTHING: Object = dict.fromkeys(
     ("images", "image_hardware", "seed_addresses", "objects", "pool_room", "isolated_vms", "vm_macs", "vm_hardware")
-) | dict.fromkeys(("bridge_vms", "vm_sizes", "vm_relocations", "vm_identities", "vm_volumes", "vm_records"))
+) | dict.fromkeys(("bridge_vms", "vm_sizes", "vm_relocations", "vm_volumes", "vm_records"))
 # Seconds to wait for the cluster, which this run may be about to repair.
 PATIENCE = 5
 CONNECTION = {"conf": "/etc/ceph/ceph.conf", "client": "client.admin", "keyring": None, "timeout": PATIENCE}

@@ -159,7 +159,6 @@ def build(
 ) -> Plan:
     """The plan."""
     nodes, mons = node_plans(inventory, devices), monitors(inventory)
-    vm_plan = VmPlan(inventory, where.placed, among, where.holders, where.pairs)
     by_name: dict[str, Mapping[str, Any]] = {**inventory.absent, **nodes}
     everyone = {name: by_name[name] for name in inventory.everyone()}
     return {
@@ -188,6 +187,6 @@ def build(
         "unused_groups": unused_groups(inventory),
         "protection": protection.plan(inventory),
         "dns": dns.plan(inventory, nodes),
-        **vm_plan.parts(),
+        **VmPlan(inventory, where.placed, among, where.holders, where.pairs).parts(),
         **identity.parts(inventory, among),
     }

@@ -38,11 +38,12 @@ def _undefined(inventory: Inventory) -> dict[str, list[str]]:
 
 
 def check(inventory: Inventory, problems: Problems) -> None:
-    """Refuse a new VM whose name some disks have. One that has lost its definition still has its identity."""
-    told = [facts["vm_identities"] for facts in answers(inventory) if facts.get("vm_identities") is not None]
+    """Refuse a new VM whose name some disks have. One that has lost its definition still has its record."""
+    told = [facts["vm_records"] for facts in answers(inventory) if facts.get("vm_records") is not None]
     if not (told and inventory.answered()):
         return
-    identified, bad = set().union(*told), problems.hosts()
+    identified = {name for name, record in told[0].items() if "identity" in record or "disks" in record}
+    bad = problems.hosts()
     for name, disks in inventory.once(_undefined).items():
         if disks and name not in identified and name not in bad and not inventory.vms[name].get(REUSE):
             text = (

@@ -13,7 +13,7 @@ DISK = {"vms/web1.disk0": 10 * GIB}
 
 def cluster_has(world, images, identities=(), **more):
     for facts in world.facts.values():
-        facts |= {"images": images, "vm_identities": list(identities), **more}
+        facts |= {"images": images, "vm_records": {name: {"identity": "a"} for name in identities}, **more}
 
 
 def state(world, stage=steps.DISKS):
