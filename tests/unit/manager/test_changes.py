@@ -243,7 +243,7 @@ def test_remove_and_bring_back(changes: Changes) -> None:
     played = inventory.declared(run.commit).vms["web1"]
     assert (played["vm_state"], played["vm_delete_disks"]) == ("absent", True)
     back = changes.revert(change.id, OPS1)
-    assert back.title == "web1: new VM"
+    assert back.title == "web1: brought back"
     changes.apply(back.id, OPS1)
     assert inventory.declared().vms["web1"]["vm_disks"][0]["size"] == "20GiB"
     with pytest.raises(Missing):
