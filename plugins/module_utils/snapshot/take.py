@@ -92,33 +92,36 @@ def take(finder: VmFinder, vm: FoundVm, name: str, *, kind: str = "manual", **no
         first = images[vm.images[0]]
         if any(name in image.snapshots() for image in images.values()):
             raise ResourceError(f"{vm.name} already has a snapshot {name}; choose another name.")
-        stillness, note = Stillness(finder, vm), note_of(vm.name, name, vm.images)
         confirm(vm.name)
-        stack.enter_context(work.doing(finder.store, [note], partial(remove_parts, storage, vm.images, name, vm.guest)))
-        # If a freeze ends too early, the second attempt pauses the VM.
-        for last in (False, True):
-            # If this process dies, the record shows whose the snapshots are.
-            record |= {"at": utc_time(), "clean": False, "why": "", "taken": False}
-            first.set_note(DEFINITION + name, vm.text)
-            first.set_note(RECORD + name, json.dumps(versioned("snapshot", record)))
-            try:
-                # The VM goes on first. Then the threads end: a late snapshot would stay, or find its image closed.
-                with ThreadPoolExecutor(len(images)) as threads, stillness as _still:
-                    record["at"] = utc_time()
-                    snap_all(images, name, threads)
-                break
-            except NotStill:
-                if last:
-                    raise
-                remove_parts(storage, vm.images, name, vm.guest)
-                confirm(vm.name)
-        record |= {"clean": stillness.clean, "why": stillness.why, "taken": True}
+        undo = partial(remove_parts, storage, vm.images, name, vm.guest)
+        stack.enter_context(work.doing(finder.store, [note_of(vm.name, name, vm.images)], undo))
+        stillness = Stillness(finder, vm)
+        try:
+            record = attempt(stillness, images, name, record)
+        except NotStill:
+            # The freeze has ended too early, so the second attempt pauses the VM.
+            undo()
+            confirm(vm.name)
+            record = attempt(stillness, images, name, record)
         first.await_owner()
         first.set_note(RECORD + name, json.dumps(versioned("snapshot", record)))
         identity = first.snapshots().get(name, 0)
         # If this process stood still, the snapshot may have been taken for an interrupted one.
         confirm(vm.name)
     return record | {"name": name, "id": identity, "complete": True}
+
+
+def attempt(stillness: Stillness, images: dict[str, Volume], name: str, record: Object) -> Object:
+    """Take the snapshot of each open image while the VM stands still, and return the complete record."""
+    first, record = images[record["disks"][0]], record | {"at": utc_time(), "clean": False, "why": "", "taken": False}
+    # If this process dies, the record shows whose the snapshots are.
+    first.set_note(DEFINITION + name, stillness.vm.text)
+    first.set_note(RECORD + name, json.dumps(versioned("snapshot", record)))
+    # The VM goes on first. Then the threads end: a late snapshot would stay, or find its image closed.
+    with ThreadPoolExecutor(len(images)) as threads, stillness:
+        at = utc_time()
+        snap_all(images, name, threads)
+    return record | {"at": at, "clean": stillness.clean, "why": stillness.why, "taken": True}
 
 
 def note_of(vm: str, name: str, paths: Sequence[str]) -> work.Note:

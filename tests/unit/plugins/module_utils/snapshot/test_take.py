@@ -23,8 +23,8 @@ def test_a_snapshot_that_comes_too_late_does_not_stay_behind(monkeypatch: pytest
     class Still:
         """A VM that stands still."""
 
-        def __init__(self, *_vm: Any) -> None:
-            self.clean = True
+        def __init__(self, _finder: Any, vm: FoundVm) -> None:
+            self.clean, self.vm = True, vm
 
         def __enter__(self) -> Any:
             return self
@@ -59,8 +59,8 @@ def test_snapshots_of_different_moments_are_removed_and_taken_once_more(monkeypa
 
         clean, why = False, "too early"
 
-        def __init__(self, *_vm):
-            pass
+        def __init__(self, _finder, vm):
+            self.vm = vm
 
         def __enter__(self):
             attempts.append(self)
