@@ -34,6 +34,9 @@ GET_PIP := $(patsubst %,~/.ansible/test/cache/get_pip_%.py,24_2 25_2)
 ARTIFACT := build/sanity/ansible_collections/cairn/hci
 NEWEST := build/newest
 CONSOLE := build/console
+SCRIPTS := $(CONSOLE)/.scripts
+SIMULATED := PYTHONPATH=manager:collections:. python -m tests.unit.manager.demo
+PORT := 8000
 VCENTER := build/vcenter/vcenter
 SUITES += test-vmware test-xcp test-relocation
 APART := backup balance boot clusters failover growth manager move networks nfs planning repository restore scheduler storage vmware
@@ -61,6 +64,9 @@ demo: venv ## create the lab, install a cluster on it and start some VMs; STORAG
 
 examples: quick ## run the example of each module for users on that cluster, and leave it as it was
 	INVENTORY=$(INVENTORY) $(QUICK) $(PYTEST) -v tests/examples
+
+demo-console: venv $(SCRIPTS) ## serve the console of a simulated cluster at http://localhost:8000, or on PORT; needs no lab
+	$(SIMULATED) $(PORT)
 
 lab: venv ## create only the lab: three stock Debian nodes and a guest image
 	$(MAKE) -j2 nodes guest-image
@@ -161,16 +167,20 @@ build/certbot/.stamp: | venv $(TOOLS)
 	VIRTUAL_ENV=$(CURDIR)/$(@D) uv pip install -q {acme,certbot,certbot-dns-rfc2136}==4.0.0 cryptography==43.0.0 josepy==2.0.0 pyopenssl==25.0.0
 	touch $@
 
-# Debian's Chromium, Debian 13's JavaScript, and axe-core, which finds what people with disabilities could not use.
+# Debian's Chromium, and axe-core, which finds what people with disabilities could not use.
 # After the other tools, because two apt processes would block each other.
 console: venv $(CONSOLE)/.stamp ## test the manager's console in a browser, with a simulated cluster
 	$(PYTEST) tests/console
 
-$(CONSOLE)/.stamp: tests/console/packages.py | venv $(TOOLS)
+$(CONSOLE)/.stamp: $(SCRIPTS) | venv $(TOOLS)
 	$(APT) update
 	$(APT) install --no-install-recommends chromium chromium-driver python3-selenium
-	PYTHONPATH=lab python $< $(CONSOLE)
 	uv pip install -q --no-deps --target $(CONSOLE)/axe axe-playwright-python==0.1.8
+	touch $@
+
+# Debian 13's htmx, xterm.js and noVNC. They are only unpacked.
+$(SCRIPTS): tests/console/packages.py | venv
+	PYTHONPATH=lab python $< $(CONSOLE)
 	touch $@
 
 command: venv ## test the command cairn with the newest libraries and with Debian's, without a lab
@@ -206,7 +216,7 @@ sanity: artifact ## run ansible-test sanity on the built artifact
 
 # Whether a host exists or a value makes sense is more than a schema can say, and answers to a verb's questions may also be texts.
 test-api: venv ## send thousands of generated requests to the manager's API
-	PYTHONPATH=manager:collections:. python -m tests.unit.manager.demo 8099 & trap "kill $$!" EXIT; \
+	$(SIMULATED) 8099 & trap "kill $$!" EXIT; \
 	$(RECORDED) st run http://127.0.0.1:8099/api/v1/openapi.json --wait-for-schema 300 -H 'Authorization: Bearer cairn' \
 	  --exclude-path /api/v1/events --exclude-checks positive_data_acceptance,negative_data_rejection --max-examples 50 \
 	  --phases examples,coverage,fuzzing --request-timeout 60

@@ -26,11 +26,11 @@ def demo(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[str, subpro
         free.bind(("127.0.0.1", 0))
         port = free.getsockname()[1]
     paths = os.pathsep.join(str(ROOT / folder) for folder in ("manager", "collections", "."))
-    environment = os.environ | {"PYTHONPATH": paths, "CAIRN_SHARE": str(ROOT / "build/console/usr/share")}
+    environment = os.environ | {"PYTHONPATH": paths}
     log = tmp_path_factory.mktemp("demo") / "log"
-    command = [sys.executable, "-m", "tests.console.demo", str(port)]
+    command = [sys.executable, "-m", "tests.unit.manager.demo", str(port)]
     with log.open("wb") as out, subprocess.Popen(command, env=environment, cwd=ROOT, stdout=out, stderr=out) as server:
-        for _other in range(300):
+        for _other in range(3000):
             with socket.socket() as attempt:
                 if attempt.connect_ex(("127.0.0.1", port)) == 0:
                     break

@@ -13,11 +13,10 @@ from cairn.models import Mirror, Move, MoveOrder, Reach, Vm, VmState
 from cairn.server.app import create_app
 from selenium.webdriver import Chrome
 
+from tests.unit.manager.demo.manager import for_browser
 from tests.unit.manager.demo.served import Served, await_reach, join, serve, show
 from tests.unit.plugins.module_utils.image.appliances import raw
 
-from .conftest import ROOT
-from .demo import create
 from .steps import Console, Wanted, change_in_another_cluster, terminal_text
 from .test_console import flaws
 
@@ -28,8 +27,7 @@ PAGES += [f"{WEST}/do/promote?vms=db1", f"{WEST}/users", "/clusters/north/", "/m
 
 @pytest.fixture(scope="module")
 def east(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Served]:
-    parts = {name: create(tmp_path_factory.mktemp(name)) for name in ("east", "west", "north", "south")}
-    parts["east"].settings.share = ROOT / "build/console/usr/share"
+    parts = {name: for_browser(tmp_path_factory.mktemp(name)) for name in ("east", "west", "north", "south")}
     now = datetime.now(UTC)
     mirror = Mirror(at=now - timedelta(minutes=3), due=now + timedelta(days=1))
     parts["east"].cluster.now.vms[0].mirror = mirror

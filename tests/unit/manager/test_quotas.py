@@ -18,15 +18,11 @@ from cairn.server.app import create_app
 from cairn.server.inventory import Inventory
 from cairn.server.inventory.reader import Reader
 from cairn.server.people.person import People, Person
-from cairn.server.runs import Catalogue
 from fastapi.testclient import TestClient
-
-from tests.console.demo.cluster import PlayedCluster
-from tests.console.demo.runs import PlayedRuns
 
 from . import test_direct, test_push
 from .conftest import HOSTS, OPS1, Bring
-from .demo.manager import INVENTORY, PASSWORD, USERS, assemble, demo_inventory
+from .demo.manager import INVENTORY, PASSWORD, USERS, demo_inventory, simulate
 
 clone, programs = test_push.clone, test_direct.programs
 GIB = 1024**3
@@ -57,8 +53,8 @@ class Site:
         self.inventory.reader, settings = reader, self.inventory.settings
         office = Person(name="office1", password=PASSWORD, role=Role.CHANGE, vms=["office"])
         settings.users.write_text(People(users=[*USERS, office]).model_dump_json())
-        self.cluster = PlayedCluster(self.inventory)
-        self.parts = assemble(self.inventory, PlayedRuns(Catalogue(settings), self.cluster), self.cluster)
+        self.parts = simulate(self.inventory, step_seconds=0.5)
+        self.cluster = self.parts.cluster
         self.app = create_app(settings, self.parts)
 
     def user(self, name: str) -> TestClient:

@@ -24,7 +24,7 @@ from cairn.models import OtherPool, RunState, State, StoredImage
 from rich.console import Console
 
 from ..demo.manager import TOKEN
-from ..demo.parts import DemoRuns
+from ..demo.runs import DemoRuns
 from ..demo.story import runs
 from .conftest import Server
 from .test_handbook import examples
@@ -95,7 +95,7 @@ def test_vms_of_vcenter_are_checked_before_they_are_imported(cairn: Run, monkeyp
         monkeypatch.setattr(sys, "stdin", io.StringIO("S3cret\n"))
         return cairn("vmware", *words, "--json")
 
-    assert json.loads(vmware("list", "root@esxi1", "folder=DC")[1])["answers"]["source"] == "vmware://root@esxi1"
+    assert json.loads(vmware("list", "root@esxi1", "folder=DC")[1])["answers"]["source"] == "vmware://secret@esxi1"
     words = ("import", "root@esxi1", "web*", "db1", "network=lan", "network=VM Network=dmz", "virtio=yes")
     assert "netwrok is not a question" in vmware(*words, "netwrok=lan")[2]
     assert json.loads(vmware(*words, "--check")[1])["check"]
@@ -235,11 +235,11 @@ def test_every_verb_is_a_command(cairn: Run) -> None:
 
 
 def test_a_run_that_changes_nothing_prints_its_answer(cairn: Run) -> None:
-    assert cairn("run", "status")[:2] == (0, "Ceph is well.\nNODE   STATE\nnode1  online\n")
+    assert cairn("run", "status")[:2] == (0, "NODE   STATE\nnode1  online\nnode2  drained\nnode3  online\n")
 
 
 def test_other_runs_print_their_table_between_steps_and_result(cairn: Run) -> None:
-    assert re.search(r"Look at all.*node1  online.*Run r", cairn("run", "balance")[1], re.DOTALL)
+    assert re.search(r"Check the cluster.*node1  online.*Run \d", cairn("run", "balance")[1], re.DOTALL)
     assert "Ceph is well." in cairn("run", "client", "--client", "k8s")[1]
 
 

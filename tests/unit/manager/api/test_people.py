@@ -27,12 +27,10 @@ from cairn.server.people import Users, keys, passwords
 from cairn.server.people.directory import Directory, Member
 from cairn.server.people.factors import Factor
 from cairn.server.people.person import People, Person
-from cairn.server.runs import Catalogue
 from fastapi.testclient import TestClient
 
 from ..conftest import HOSTS, OPS1, Bring, Visit
-from ..demo.manager import PASSWORD, USERS, assemble
-from ..demo.parts import DemoCluster, DemoRuns
+from ..demo.manager import PASSWORD, USERS, simulate
 from .test_access import ME
 
 NEW = "correct horse"
@@ -68,7 +66,7 @@ def role_writes(parts: Manager, users: list[Person]) -> None:
 def small(inventory: Inventory, users: list[Person]) -> Manager:
     """Return a manager whose role has written these users."""
     inventory.settings.users = inventory.settings.home / "users.json"
-    parts = assemble(inventory, DemoRuns(Catalogue(inventory.settings)), DemoCluster())
+    parts = simulate(inventory)
     role_writes(parts, users)
     return parts
 

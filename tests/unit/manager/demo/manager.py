@@ -1,16 +1,17 @@
-"""A manager whose cluster is the one of the console's design: three nodes, 14 VMs, node2 in maintenance.
+"""The simulated manager. Its cluster is the one of the console's design: three nodes, 14 VMs, node2 in maintenance.
 
-Inventory, changes and users are real, but there are no nodes. To see it in a browser (ops1, password "cairn"):
-
-    PYTHONPATH=manager:collections:. python -m tests.unit.manager.demo
+Pages, API, users, inventory, changes and the queue of runs are real; the nodes are not. `make demo-console` serves it.
 """
 
 from __future__ import annotations
 
+import os
+import time
 from pathlib import Path
 from typing import Any
 
 import httpx
+from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
 from cairn.models import Role
 from cairn.server.changes import Changes
 from cairn.server.inventory import Inventory
@@ -21,13 +22,13 @@ from cairn.server.peers import Peers
 from cairn.server.people import Users
 from cairn.server.people.person import DeclaredToken, People, Person
 from cairn.server.people.sessions import fingerprint
-from cairn.server.runs import Catalogue
 from cairn.server.settings import Settings
 from cairn.server.shells import Shells
 from cairn.server.uploads import Uploads
 
 from . import story
-from .parts import DemoCluster, DemoNewcomers, DemoRuns
+from .parts import DemoCluster, DemoNewcomers
+from .runs import DemoRuns
 
 ROOT = Path(__file__).parents[4]
 INVENTORY = Path(__file__).with_name("inventory")
@@ -36,6 +37,8 @@ PASSWORD = (
     "$6$rounds=1000$stones$spKZ12BSDDZLa9m2BaURswfW2a2rTPOzPUHiB6LlmSgjs2tVZl41JDs9WtnkUmdU9A2mOwZc3A0xnq2P.05Ti/"
 )
 KEY = "AAAAC3NzaC1lZDI1NTE5AAAAIJ0YXJ0IGhlcmUgYW5kIGJ1aWxkIHN0b25lcyB1cCBoa"  # of a new server
+NEWCOMER = "192.0.2.14"
+BOOT = b"\x1b7\x1b[32766;32766H\x1b[6n\x1b8\x1b[c\x1b[>c\x1b[?1004h\x1b]11;?\x07[  \x1b[32mOK\x1b[0m  ] Started.\r\n"
 TOKEN = "cairn"  # of ops1
 TOKENS = [DeclaredToken(name="demo", hash=fingerprint(TOKEN))]
 USERS = [
@@ -63,7 +66,7 @@ def unreachable(_request: httpx.Request) -> httpx.Response:
 
 
 def assemble(inventory: Inventory, runs: Any, cluster: Any) -> Manager:
-    """Return a manager in which only runs and cluster are played."""
+    """Return a manager with these runs and this cluster."""
     settings = inventory.settings
     users, newcomers = Users(settings, inventory, cluster), DemoNewcomers(settings, inventory, cluster)
     # Whatever URL a test makes up, the demo asks no server.
@@ -73,11 +76,34 @@ def assemble(inventory: Inventory, runs: Any, cluster: Any) -> Manager:
     return Manager(settings, runs.catalogue, inventory, runs, Changes(inventory, runs), cluster, *others)
 
 
-def demo_manager(home: Path, reader: Reader | None = None) -> Manager:
+def simulate(inventory: Inventory, step_seconds: float = 0) -> Manager:
+    """Return a manager whose runs change the simulated cluster."""
+    cluster = DemoCluster()
+    return assemble(inventory, DemoRuns(inventory, cluster, step_seconds), cluster)
+
+
+def demo_manager(home: Path, reader: Reader | None = None, step_seconds: float = 0) -> Manager:
     """Return a manager with the changes of the last days. Tests share a `reader`, which takes a second to start."""
     inventory = demo_inventory(home)
     inventory.reader = reader or inventory.reader
     # This also reads the inventory, so that the first page takes no longer than the others.
     for record in story.changes(inventory.declared().commit):
         inventory.history.save(record)
-    return assemble(inventory, DemoRuns(Catalogue(inventory.settings)), DemoCluster())
+    return simulate(inventory, step_seconds)
+
+
+def announce_server(settings: Settings) -> None:
+    """Let a new server wait. Its report is from the future, so it never gets old."""
+    (settings.waiting / NEWCOMER).write_text(KEY)
+    os.utime(settings.waiting / NEWCOMER, (0, 1 << 32))
+
+
+def for_browser(home: Path, step_seconds: float = 0.5) -> Manager:
+    """Return the manager with its scripts, and with a server that waits. Somebody rolls files1 back, for ever."""
+    manager = demo_manager(home, step_seconds=step_seconds)
+    manager.settings.share = ROOT / "build/console/usr/share"
+    announce_server(manager.settings)
+    cluster: Any = manager.cluster
+    cluster.claimed = [Entry("rollback", {"files1": "rollback"}, "alice", "node1", 4711, time.time() - 200)]
+    cluster.boot = BOOT
+    return manager

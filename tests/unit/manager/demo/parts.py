@@ -4,47 +4,33 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 from typing import Any, Self
 
-from cairn.errors import Conflict, Missing, Unavailable
+from cairn.errors import Missing, Unavailable
 from cairn.models import (
     Capacity,
     Load,
     Loss,
     NodeState,
     Place,
-    Run,
-    RunState,
     Saved,
     State,
-    Step,
     StoredImage,
-    User,
     Window,
 )
+from cairn.server.cluster.screens import Console
 from cairn.server.newcomers import Newcomers
-from cairn.server.runs import Catalogue
-from cairn.server.runs.catalogue import hosts_in
 
 from . import story
 from .receivers import DemoReceivers
+from .screen import draw
 from .servers import DemoServers, unused
 from .state import GIB, NOW, SAVED, saved, state
 
 
-class _Part:
-    """A part that needs no time to start."""
-
-    async def __aenter__(self) -> Self:
-        return self
-
-    async def __aexit__(self, *_other: object) -> None:
-        return None
-
-
-class DemoCluster(_Part, DemoServers):
-    """The cluster of the design; only a test changes it."""
+class DemoCluster(DemoServers):
+    """The cluster of the design. Runs change it, and so do tests."""
 
     def __init__(self) -> None:
         self.now = state()
@@ -53,7 +39,18 @@ class DemoCluster(_Part, DemoServers):
         self.images = frozenset({"vms/base.debian-13.0badcafe"})
         self.claimed: list[Any] = []
         self.unused = unused()
+        self.boot = b""  # what the serial consoles have said before somebody joins
+        self._saved: dict[str, Saved] = {}
+        self._consoles: list[Console] = []  # The event loop doesn't keep their tasks alive.
+        self._loop: asyncio.AbstractEventLoop | None = None
         self._news = asyncio.Event()
+
+    async def __aenter__(self) -> Self:
+        self._loop = asyncio.get_running_loop()
+        return self
+
+    async def __aexit__(self, *_other: object) -> None:
+        self._loop = None
 
     def claims(self) -> list[Any]:
         return self.claimed
@@ -62,9 +59,14 @@ class DemoCluster(_Part, DemoServers):
         return self.now
 
     def publish(self, news: State) -> None:
-        """Let something happen in the cluster."""
+        """Let something happen in the cluster; from any thread."""
         self.now, news_event, self._news = news, self._news, asyncio.Event()
-        news_event.set()
+        if self._loop:
+            self._loop.call_soon_threadsafe(news_event.set)
+
+    def change(self, **fields: Any) -> None:
+        """Publish the state with some other values."""
+        self.publish(self.now.model_copy(update={"at": datetime.now(UTC), **fields}))
 
     async def updates(self, *, watching: bool = True) -> AsyncIterator[State]:
         while True:
@@ -95,7 +97,7 @@ class DemoCluster(_Part, DemoServers):
         return Capacity(vms=0, without_reserve=104 * GIB // max(memory, 1), storage_full=NOW + timedelta(days=200))
 
     def saved(self, vm: str) -> Saved:
-        return saved() if vm in SAVED else Saved()
+        return self._saved.setdefault(vm, saved() if vm in SAVED else Saved())
 
     def size(self, image: str) -> int:
         return 30 * GIB if image in self.images else 0
@@ -134,9 +136,14 @@ class DemoCluster(_Part, DemoServers):
             writer.close()
 
         server = await asyncio.start_server(guest, "127.0.0.1", 0)
-        return await asyncio.open_connection(*server.sockets[0].getsockname())
+        console = Console(*await asyncio.open_connection(*server.sockets[0].getsockname()))
+        console.said = self.boot
+        self._consoles.append(console)
+        return await console.join()
 
-    screen = serial
+    async def screen(self, vm: str) -> tuple[asyncio.StreamReader, asyncio.StreamWriter]:
+        server = await asyncio.start_server(draw, "127.0.0.1", 0)
+        return await asyncio.open_connection(*server.sockets[0].getsockname())
 
     async def shell(self, name: str) -> DemoTerminal:
         if self._server(name).state in (NodeState.LOST, NodeState.SILENT):
@@ -174,54 +181,3 @@ class DemoNewcomers(Newcomers):
 
     def examine(self, address: str) -> dict[str, Any]:
         return story.server(ata_A=240, ata_B=240, nvme_C=960)
-
-
-class DemoRuns(_Part):
-    """Runs that are done when somebody looks at them a second time."""
-
-    def __init__(self, catalogue: Catalogue) -> None:
-        self.catalogue = catalogue
-        self._runs = story.runs()
-
-    def start(self, verb: str, answers: dict[str, Any], user: User, **more: Any) -> Run:
-        title = more.pop("title", "") or self.catalogue.verb(verb).title
-        checked = self.catalogue.answers(verb, answers)
-        run = Run(
-            id=f"r{len(self._runs) + 1}",
-            verb=verb,
-            author=user.name,
-            queued=NOW,
-            title=title,
-            about=more.pop("about", []) or hosts_in(self.catalogue.verb(verb), checked),
-            answers=checked,
-            **more,
-        )
-        changes = self.catalogue.verb(verb).changes
-        steps = [Step(title="Look at all 3 nodes", seconds=3, notes=[] if changes else ["Ceph is well."])]
-        table = "NODE   STATE\nnode1  online"
-        self._runs[run.id] = run.model_copy(
-            update={"state": RunState.DONE, "started": NOW, "ended": NOW, "steps": steps, "table": table}
-        )
-        return run
-
-    def get(self, run: str) -> Run:
-        if run not in self._runs:
-            raise Missing(f"There is no run {run}.")
-        return self._runs[run]
-
-    def list(self, text: str = "", who: str = "", limit: int = 100) -> list[Run]:
-        return [each for each in reversed(self._runs.values()) if text in each.title and who in each.author][:limit]
-
-    def cancel(self, run: str, *, now: bool = False) -> Run:
-        raise Conflict(f"{self.get(run).title} is done already.")
-
-    def output(self, run: str) -> str:
-        return f"PLAY [{self.get(run).title}]\n"
-
-    def page(self, run: str) -> str:
-        return f"<h1>{self.get(run).verb}</h1>"
-
-    async def updates(self) -> AsyncIterator[Run]:
-        for run in list(self._runs.values()):
-            yield run
-        await asyncio.Event().wait()

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 from collections.abc import Iterator
 from pathlib import Path
@@ -14,14 +13,12 @@ from ansible_collections.cairn.hci.plugins.filter.vms import inventory_lines
 from cairn.models import Change, Disk, Nic, Vm, VmState
 from cairn.server.app import create_app
 from cairn.server.inventory.reader import Reader
-from cairn.server.runs import Catalogue
 from fastapi.testclient import TestClient
 
 from tests.unit.plugins.plugin_utils.conftest import World, domain
 
 from ..conftest import OPS1
-from ..demo.manager import KEY, TOKEN, assemble, demo_inventory
-from ..demo.parts import DemoCluster, DemoRuns
+from ..demo.manager import TOKEN, announce_server, demo_inventory, simulate
 from .forms import Form, Page
 
 GIB = 1 << 30
@@ -58,11 +55,9 @@ class Desk:
         self.world.groups["manager"], self.world.others["console"] = ["console"], {"ansible_host": "192.0.2.103"}
         inventory = demo_inventory(folder / "home", self._write(folder, shared))
         inventory.reader = reader
-        (inventory.settings.waiting / "192.0.2.14").write_text(KEY)
-        # It keeps waiting, however slow this machine is.
-        os.utime(inventory.settings.waiting / "192.0.2.14", (0, 1 << 32))
-        self.cluster, self.runs = DemoCluster(), DemoRuns(Catalogue(inventory.settings))
-        self.parts = assemble(inventory, self.runs, self.cluster)
+        announce_server(inventory.settings)
+        self.parts = simulate(inventory)
+        self.cluster, self.runs = self.parts.cluster, self.parts.runs
         self.cluster.now.vms = []
         self.has("plain", ["lan"], [3 * GIB])
         self.has("own", ["lan", "dmz"], [10 * GIB + 512, 20 * GIB, 30 * GIB])

@@ -17,7 +17,6 @@ from cairn.errors import Refused
 from cairn.models import Change, ChangeState, Edit, RunState, Upload, UploadState
 from cairn.server.guests import Housekeeper, images
 from cairn.server.inventory import Inventory
-from cairn.server.runs import Catalogue
 from cairn.server.settings import Settings
 from cairn.server.uploads import Uploads
 from passlib.hash import sha512_crypt
@@ -25,8 +24,7 @@ from passlib.hash import sha512_crypt
 from tests.unit.plugins.module_utils.image.appliances import drive, envelope, item, ova, raw, system
 
 from ..conftest import HOSTS, OPS1, Bring, Visit
-from ..demo.manager import assemble
-from ..demo.parts import DemoCluster, DemoRuns
+from ..demo.manager import simulate
 from .conftest import GIB, Desk
 from .forms import Page
 
@@ -128,7 +126,7 @@ def test_the_form_of_an_image(desk: Desk) -> None:
 )
 def test_an_image_goes_where_the_others_are(bring: Bring, hosts: str, group: str) -> None:
     inventory: Inventory = bring({"hosts": hosts})
-    parts = assemble(inventory, DemoRuns(Catalogue(inventory.settings)), DemoCluster())
+    parts = simulate(inventory)
     upload = asyncio.run(parts.uploads.receive("a.iso", len(ISO), blocks(ISO), OPS1))
     edits: list[Edit] = images.addition(parts, "cd", upload.id)
     change = parts.changes.propose(edits, OPS1)
