@@ -13,6 +13,7 @@ from cairn.errors import Missing, Refused
 from cairn.models import UNDER_WAY, Problem, Role, Run, RunState
 from cairn.server.access import check_run
 from cairn.server.declaration import BATCH
+from cairn.server.texts import hide_logins, rewritten
 from cairn.server.web.fields import Field
 from cairn.server.web.pages.verbs import question_field
 from cairn.server.web.predicted import Answers, leave_for
@@ -58,6 +59,11 @@ def _answers(view: View, verb: str, given: dict[str, str]) -> dict[str, Any]:
     return answers
 
 
+def _is_checked(answers: dict[str, Any], check: Run) -> bool:
+    """Whether a run has had these answers. It keeps neither the password, nor the user in the address."""
+    return bool(check.answers | {SECRET: ""} == rewritten(answers, hide_logins) | {SECRET: ""})
+
+
 @router.get("/vmware")
 def ask(view: Look) -> Response:
     """Ask for the server and its VMs."""
@@ -81,7 +87,7 @@ def start(view: Look, given: Answers, do: Literal["list", "check", "import"] = "
     verb, inside = LIST if do == "list" else BATCH, view.request.headers.get("hx-request")
     try:
         answers = _answers(view, verb, given)
-        if do == "import" and view.parts.runs.get(checked).answers | {SECRET: ""} != answers | {SECRET: ""}:
+        if do == "import" and not _is_checked(answers, view.parts.runs.get(checked)):
             raise Refused("The answers are not those that were checked; check again.")
         run = view.parts.runs.start(verb, answers, view.user, check=do == "check")
     except Refused as error:
