@@ -136,7 +136,10 @@ class DemoCluster(DemoServers):
             writer.close()
 
         server = await asyncio.start_server(guest, "127.0.0.1", 0)
-        console = Console(*await asyncio.open_connection(*server.sockets[0].getsockname()))
+        stream = await asyncio.open_connection(*server.sockets[0].getsockname())
+        if not self.boot:
+            return stream
+        console = Console(*stream)
         console.said = self.boot
         self._consoles.append(console)
         return await console.join()

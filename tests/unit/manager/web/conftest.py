@@ -90,6 +90,7 @@ class Desk:
     def imported(self, name: str, variables: dict[str, Any] | None = None) -> str:
         """Let a run make a VM that the inventory lacks, and return that run."""
         self.has(name, ["lan"], [2 * GIB], declared=False)
+        self.cluster.now.vms[-1].vcpus, self.cluster.now.vms[-1].memory = 1, GIB // 2
         run = self.runs.start("import", {"vm": name, "source": "/srv/a.ova"}, OPS1)
         lines = inventory_lines({name: IMPORTED if variables is None else variables})
         self.runs.get(run.id).table = f"To keep {name}, add this to the inventory:\n{lines}"

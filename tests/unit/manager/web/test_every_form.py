@@ -178,7 +178,8 @@ def test_every_verb_as_it_appears(desk: Desk, tmp_path: Path) -> None:
         answer = desk.client.post(form.actions[0], data=form.values | required)
         assert answer.status_code == 303, f"{verb.name}: {answer.text}"
         run = desk.runs.get(answer.headers["location"].rpartition("/")[2])
-        assert run.answers.keys() == {one.name for one in verb.questions if one.required or one.default is not None}
+        kept = [one for one in verb.questions if one.type != "secret"]
+        assert run.answers.keys() == {one.name for one in kept if one.required or one.default is not None}
         assert all(run.answers[one.name] == one.default for one in verb.questions if one.default is not None)
         sent |= {one.name: 1 if one.type == "integer" else "x" for one in verb.questions if one.name not in sent}
         sent |= run.answers

@@ -27,7 +27,9 @@ def started(desk):
 
 def test_each_link_asks_about_one_image_and_starts_its_verb(desk):
     links = [html.unescape(one) for one in re.findall(r'href="(/storage/confirm[^"]+)"', desk.text("/storage"))]
+    before = desk.cluster.unused
     for link in links:
+        desk.cluster.unused = before
         drawer = desk.text(link)
         given = dict(re.findall(r'form="act" name="(\w+)" value="([^"]*)"', drawer))
         assert desk.client.post(re.search(r'formaction="([^"]+)"', drawer)[1], data=given).status_code == 303
@@ -40,6 +42,7 @@ def test_each_link_asks_about_one_image_and_starts_its_verb(desk):
         ("restore_from_trash", "ci9.disk0", "5e3a1f6b8b45"),
     ]
     restore = next(link for link in links if "restore" in link)
+    desk.cluster.unused = before
     desk.cluster.images |= {"vms/ci9.disk0"}
     assert "formaction" not in desk.text(restore)
     desk.cluster.unused = []

@@ -100,7 +100,7 @@ def test_a_typo_is_no_line_of_the_history(desk: Desk) -> None:
     typo = desk.change("/vms/plain/items/vm_nics/0", {"address": "192.0.2.11"})
     assert typo.state == ChangeState.REFUSED
     assert typo.id not in desk.text("/history")
-    desk.change("/vms/plain/items/vm_nics/0", {"address": "192.0.2.111"})
+    desk.change("/vms/plain/items/vm_nics/0", {"address": "192.0.2.111", "proposal": typo.id})
     assert typo.id not in desk.text("/history?result=Not+done")
 
 
