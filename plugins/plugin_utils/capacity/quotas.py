@@ -28,7 +28,7 @@ MEMORY = "memory"
 POOL = "disks/"
 # A refusal is about its quota, whose name follows this. The name of a VM has no slash.
 ABOUT = "quota/"
-FIELDS = {VMS: "", CPUS: "vm_vcpus", MEMORY: "vm_memory"}
+FIELDS = {VMS: "name", CPUS: "vm_vcpus", MEMORY: "vm_memory"}
 
 
 @dataclass(frozen=True)

@@ -13,6 +13,7 @@ class Form:
     actions: list[str] = field(default_factory=list)
     values: dict[str, str] = field(default_factory=dict)
     choices: dict[str, list[str]] = field(default_factory=dict)
+    kinds: set[str] = field(default_factory=set)  # of the fields that people fill in
 
 
 class Page(HTMLParser):
@@ -39,6 +40,8 @@ class Page(HTMLParser):
             return
         form, name = self.forms.setdefault(given.get("form") or self._inside, Form()), given.get("name") or ""
         self._field = form, name
+        if name and tag != "button" and given.get("type") != "hidden":
+            form.kinds.add(given.get("type") or given.get("inputmode") or tag)
         posts = given.get("method") == "post" and "hidden" not in given
         if action := given.get("formaction") or given.get("hx-post") or (posts and given.get("action")):
             form.actions.append(action)

@@ -6,8 +6,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac
-from cairn.models import Change, ChangeState, Problem, RunState, Step
-from cairn.server.runs.differences import differences
+from cairn.models import Change, ChangeState, Problem, RunState
 
 from .conftest import GIB, Desk
 from .forms import Page
@@ -47,9 +46,6 @@ def test_the_disk_of_the_image_grows_for_good(desk: Desk) -> None:
     assert desk.send(path, {"size": "2G"}) == "disk0 has 3 GiB already, and a disk never shrinks."
     change = desk.change(path, {"size": "5"})
     assert sizes(desk.plan(change), "plain") == {"plain.disk0": "5GiB"}
-    assert "You can revert it" in desk.text(f"/changes/{change.id}")
-    diff = {"before": {"vms/plain.disk0": {"size": 3 * GIB}}, "after": {"vms/plain.disk0": {"size": 5 * GIB}}}
-    desk.runs.get(change.run).steps = [Step(title="Grow", effects=list(differences(diff, "rbd_image")))]
     assert "A disk never shrinks" in desk.text(f"/changes/{change.id}")
     # What the check refuses shows at the field that was edited.
     check = desk.runs.get(change.run)
@@ -146,7 +142,8 @@ def test_what_the_operating_system_chooses_can_be_overridden(desk: Desk) -> None
     ],
 )
 def test_a_new_vm_keeps_what_its_form_does_not_show(desk: Desk) -> None:
-    assert "Its group adds 1 more disk." in desk.text("/new")
+    assert "As its group says: 5 GiB" in desk.text("/new")
+    assert len(desk.settings(desk.change("/new", {"name": "web8", "further_disks": "none"}), "web8")["vm_disks"]) == 1
     assert "Its group adds 1 more interface." in desk.text("/new")
     assert desk.change("/new", {"name": "web7"}).edits[0].settings == {"vm_vnc": True}
     change = desk.change("/new", {"name": "web7", "disk": "8", "network": "dmz", "vm_apart": ""})

@@ -48,6 +48,7 @@ PLACES = {
     "disk": ["vm_disks"],
     "address": ["ansible_host", "vm_nics"],
     "keys": ["vm_ssh_keys"],
+    "vm_user": ["ansible_user"],
 }
 CD = "cd:"  # begins a system that is installed from a CD
 DISK = Field("disk", "size", "Disk")
@@ -114,7 +115,7 @@ def ask(view: Look, again: str = "", source: str = "", system: str = "") -> Resp
         "disk": (DISK, (again and disk.get("size")) or first_disk(disk.get("size"), free)),
         "pools": _pools(view, disk) if view.whole else {},
         "pool": disk.get("pool"),
-        "further": {name: len((values.get(name) or [])[1:]) for name in ("vm_disks", "vm_nics")},
+        "further": {name: (values.get(name) or [])[1:] for name in ("vm_disks", "vm_nics")},
         "networks": networks if view.whole else [],
         "network": network,
         "address": (nic.get("address") or before.settings["ansible_host"])
@@ -196,6 +197,8 @@ def _wanted(fields: dict[str, Field], base: Inherited, given: dict[str, str], co
     values = {name: base.declared.lean(name, value) for name, value in {**base.values, **wanted}.items()}
     if "disk" in given:
         wanted["vm_disks"] = _disks(values, read({"disk": DISK}, given)["disk"])
+        if given.get("further_disks") == "none":
+            wanted["vm_disks"] = wanted["vm_disks"][:1]
         if pool := given.get("pool"):
             wanted["vm_disks"] = _in_pool(wanted["vm_disks"], pool, pools_of(base.declared)[0])
     if "network" in given:

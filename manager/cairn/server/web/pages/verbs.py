@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
@@ -17,6 +19,7 @@ from cairn.server.web.fields import Field
 from cairn.server.web.pages.drawer import drawer
 from cairn.server.web.predicted import Answers
 from cairn.server.web.view import Look, View
+from cairn.words import names
 
 SUBJECTS = {"node": "One node", "disk": "Disks", "cluster": "The whole cluster", "vm": "VMs"}
 KINDS = {"bool": "bool", "integer": "integer", "choice": "choice", "node": "choice", "vm": "choice", "secret": "secret"}
@@ -26,6 +29,8 @@ BETTER = (
     *("power", "clone", "restore", "rename", "trash", "move_to_trash", "restore_from_trash", "delete_from_trash"),
     *("list_vmware", "import_vmware"),
 )
+ANY_VM = re.compile(r"( of)? (a VM|VMs)")  # in a title, which names the VM instead
+EMPTYING = ("drain", "reboot", "remove_node")  # They move all VMs of a node to the others.
 router = APIRouter()
 
 
@@ -73,7 +78,7 @@ def do(view: Look, name: str, given: Answers, check: bool = False, typing: bool 
     verb = view.parts.catalogue.verb(name)
     answers = {question.name: given.get(question.name, "") for question in verb.questions}
     if typing:
-        return _mistakes(view, verb, answers)
+        return _typed(view, verb, answers, given.get("shown_vm", ""))
     try:
         _check(view, verb, answers)
         run = view.parts.runs.start(name, answers, view.user, check=check)
@@ -92,19 +97,41 @@ def _check(view: View, verb: Verb, given: dict[str, str]) -> None:
     check_pools(view.parts, verb, answers)
 
 
-def _mistakes(view: View, verb: Verb, given: dict[str, str]) -> Response:
-    """Say at each field what is wrong with it. One that is still empty isn't."""
+def _about(verb: Verb, given: dict[str, Any]) -> list[str]:
+    """Return the VMs that the answers name."""
+    return words([given.get(question.name, "") for question in verb.questions if question.type in ("vm", "vms")])
+
+
+def _heading(view: View, verb: Verb, given: dict[str, Any]) -> dict[str, str]:
+    """Return what a form says about its answers: its title, the VM whose snapshots it offers, and a warning."""
+    about = _about(verb, given)
+    deed = ANY_VM.sub("", verb.title[:1].lower() + verb.title[1:])
+    title = f"{names(about)}: {deed}" if about else verb.title
+    leaves = verb.name in EMPTYING and view.whole and given.get("node") in {node.name for node in view.state.nodes}
+    off: list[str] = []
+    with suppress(Refused):
+        off = view.parts.cluster.without(given["node"]).off if leaves else []
+    warning = f"Without {given['node']}, the other nodes have no place for {names(off)}." if off else ""
+    return {"title": title, "vm": about[0] if about else "", "warning": warning}
+
+
+def _typed(view: View, verb: Verb, given: dict[str, str], shown_vm: str) -> Response:
+    """Say at each field what is wrong with it; one that is still empty isn't. Another VM has other snapshots."""
+    heading = _heading(view, verb, given)
+    stale = [one for one in verb.questions if one.type in ("snapshot", "point") and heading["vm"] != shown_vm]
+    given = given | {one.name: "" for one in stale}
     problems: list[Problem] = []
     try:
         _check(view, verb, given)
     except Refused as error:
         problems = view.refusal(error)
     at = {name: [one.text for one in problems if one.field == name and text.strip()] for name, text in given.items()}
-    return view.page("at_fields.html", at_fields=at, checked={})
+    renewed = [question_field(view, one, heading["vm"]) for one in stale]
+    return view.page("verb_typed.html", at_fields=at, checked={}, renewed=renewed, **heading)
 
 
 def _form(view: View, verb: Verb, given: dict[str, Any], problems: list[Problem]) -> Response:
-    about = words([given.get(question.name, "") for question in verb.questions if question.type in ("vm", "vms")])
+    about = _about(verb, given)
     fields = {question.name: question_field(view, question, *about[:1]) for question in verb.questions}
     if node := present_node(view.parts, verb, about):
         fields["to"] = replace(fields["to"], choices=[one for one in fields["to"].choices if one != node])
@@ -116,4 +143,4 @@ def _form(view: View, verb: Verb, given: dict[str, Any], problems: list[Problem]
         "problems": problems,
         "at": {problem.field: problem.text for problem in problems if problem.field in fields},
     }
-    return drawer(view, "verb", *about, **context)
+    return drawer(view, "verb", *about, **context, **_heading(view, verb, given))

@@ -125,11 +125,19 @@ function opened(address) {
   $$(".switch, header.bar, main").forEach((each) => { each.inert = true; });
   ($("#drawer [autofocus]") || $("#drawer .drawer"))?.focus();
   selectSize();
+  nameCluster();
 }
 
 // What is typed replaces the present size. In front of it, 500 would turn 400 GiB into 500400.
 const selectSize = () => $("#drawer .unit [autofocus]")?.select();
 selectSize();
+
+// The drawer covers the list of clusters.
+function nameCluster() {
+  const [name, place] = [$(".switch [aria-current=true]"), $("#drawer [data-cluster]")];
+  if (name && place) place.textContent = `in ${name.textContent}`;
+}
+nameCluster();
 
 function close(event) {
   const way = $("#drawer [data-close]");

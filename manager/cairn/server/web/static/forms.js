@@ -44,8 +44,10 @@ document.addEventListener("input", ({ target }) => {
 document.addEventListener("htmx:configRequest", ({ detail }) => { if (predicts(detail.elt)) detail.timeout = PREDICTION_TIMEOUT_MS; });
 
 document.addEventListener("htmx:beforeRequest", (event) => {
-  const { elt: element, xhr, requestConfig: { verb } } = event.detail;
-  if (predicts(element) && element.closest("[inert]")) return event.preventDefault();
+  const { elt: element, xhr, requestConfig: { verb, triggeringEvent } } = event.detail;
+  // A new prediction discards the one that somebody may be applying.
+  const needed = () => !element.closest("[inert]") && (outdated(element) || triggeringEvent?.type === "submit");
+  if (predicts(element) && !needed()) return event.preventDefault();
   if (element === failed || element.id === "act") forgive();
   if (predicts(element)) predicting(element, xhr);
   if (element.id === "act") acting(element, xhr);
