@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from pathlib import Path
 
 import pytest
 import testinfra
@@ -27,6 +28,7 @@ def pytest_addoption(parser):
     group.addoption("--only", default="", help="names of tests, cases or files, or numbers, separated by spaces")
     group.addoption("--keep", action="store_true", help="use the snapshot of an earlier run, and keep it and the lab")
     group.addoption("--as-is", action="store_true", help="use the lab that runs: don't build, restore or remove it")
+    group.addoption("--inventory", type=Path, help="with --as-is, for tests/lab/day: another lab, such as the demo")
 
 
 def pytest_configure(config):

@@ -19,9 +19,9 @@ def browser():
 
 
 @pytest.fixture(scope="module")
-def day():
+def day(request):
     """The lab behind the console. In the end, it has only the VMs with which it began."""
-    found = Day(Lab("default").inventory)
+    found = Day(request.config.getoption("inventory") or Lab("default").inventory)
     yield found
     if found.cairn:
         found.tidy()

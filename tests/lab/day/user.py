@@ -28,7 +28,8 @@ FIND = r"""
     };
     const found = [...document.querySelectorAll(css)].find((one) =>
       [words(one), one.ariaLabel, one.title].includes(title) && one.checkVisibility()
-      && !one.closest("[inert], [aria-disabled]") && (!row || one.closest("li, tr")?.innerText.match(row)));
+      && !one.closest("[inert], [aria-disabled], body:has(#outcome[aria-busy=true]) #buttons")
+      && (!row || one.closest("li, tr")?.innerText.match(row)));
     return document.readyState === "complete" && (found?.control ?? found);
 """
 COMPLAINTS = """
