@@ -6,3 +6,10 @@ bugfixes:
     from passwords.
   - manager - A form in a second tab no longer discards the prediction of the first one.
   - manager - A tenant has the buttons to create a VM and to revert its removal.
+  - manager - The console imports from a vCenter or ESXi whose address has a user. It refused that as not checked.
+  - manager - Refusals for too many VMs and for a wrong user name show at their fields. A drawer names its VM and its cluster, and offers the
+    snapshots of the VM that is chosen.
+minor_changes:
+  - manager - The form for a new VM shows the other disks that its group sets, and can leave them out. The form for a drain warns of VMs that would
+    have no place.
+  - Run ``make demo-console`` to see the console with a simulated cluster, without a lab.

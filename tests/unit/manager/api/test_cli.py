@@ -82,12 +82,14 @@ def test_a_file_becomes_an_image_or_a_vm(cairn: Run, tmp_path: Path, monkeypatch
     assert "memroy" in cairn("vm", "import", "box", str(file), "memroy=2GiB")[2]
     assert re.search("To try again.*Choose a network", cairn("vm", "import", "box", str(file))[2], re.DOTALL)
     upload = json.loads(cairn("image", "uploads", "--json")[1])[0]["id"]
-    code, _output, said = cairn("vm", "import", "box", upload, "network==lan", "vcpus=3", "--yes")
-    assert (code, "vm_vcpus: 3" in said) == (0, True)
     code, _output, said = cairn("image", "add", upload, "--yes")
     assert (code, "again" in said) == (0, False)
     assert "old_box" in cairn("image", "list")[1]
     assert cairn("image", "remove", "old_box", "--yes")[0] == cairn("image", "discard", upload)[0] == 0
+    cairn("vm", "import", "box", str(file))
+    upload = json.loads(cairn("image", "uploads", "--json")[1])[0]["id"]
+    code, _output, said = cairn("vm", "import", "box", upload, "network==lan", "vcpus=3", "--yes")
+    assert (code, "vm_vcpus: 3" in said) == (0, True)
 
 
 def test_vms_of_vcenter_are_checked_before_they_are_imported(cairn: Run, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -235,7 +237,10 @@ def test_every_verb_is_a_command(cairn: Run) -> None:
 
 
 def test_a_run_that_changes_nothing_prints_its_answer(cairn: Run) -> None:
-    assert cairn("run", "status")[:2] == (0, "NODE   STATE\nnode1  online\nnode2  drained\nnode3  online\n")
+    assert cairn("run", "status")[:2] == (
+        0,
+        "Ceph is well.\nNODE   STATE\nnode1  online\nnode2  drained\nnode3  online\n",
+    )
 
 
 def test_other_runs_print_their_table_between_steps_and_result(cairn: Run) -> None:

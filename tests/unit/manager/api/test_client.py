@@ -33,7 +33,10 @@ def test_events_follow_the_cluster(cairn: Cairn) -> None:
     # A listener that outlived its client could read from the next client's socket.
     listener = Thread(target=listen, daemon=True)
     listener.start()
-    listener.join(timeout=60)
+    for _attempt in range(60):  # It only hears of the runs that begin after it has connected.
+        if listener.is_alive():
+            cairn.start("status", {})
+            listener.join(timeout=1)
     assert kinds == {State, Run}
 
 

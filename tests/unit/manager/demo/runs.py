@@ -57,8 +57,9 @@ class DemoRuns(Runs):
 
     def start(self, verb: str, answers: dict[str, Any], user: User, **about: Any) -> Run:
         run = super().start(verb, answers, user, **about)
-        if not self.step_seconds:
-            self.look()
+        for news in [] if self.step_seconds else self.look():
+            for queue in list(self._listeners):
+                self._task.get_loop().call_soon_threadsafe(queue.put_nowait, news)
         return run
 
     def output(self, identity: str) -> str:
@@ -111,8 +112,10 @@ class DemoRuns(Runs):
         if step.title != WORKING_STEP:
             return
         step.effects = self.nodes.predict(run)
-        step.notes = [one.text for one in step.effects]
+        step.notes = [one.text for one in step.effects] if self.catalogue.verb(run.verb).changes else ["Ceph is well."]
         progress.table = "" if run.check else self.nodes.perform(run)
         if run.verb in ("send", "receive"):
             stage = NEXT_STAGE[run.answers.get("ticket", "")]
-            progress.handover = Handover(vm=run.answers["vm"], stage=stage, ticket=stage if stage != "left" else "")
+            progress.handover = Handover(
+                vm=run.answers.get("vm", ""), stage=stage, ticket=stage if stage != "left" else ""
+            )
