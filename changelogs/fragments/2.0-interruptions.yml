@@ -13,3 +13,4 @@ bugfixes:
   - A guest no longer stays paused, or loses its later writes, if a node is lost while it switches to a moved disk.
   - A renaming no longer starts a VM that is half rolled back.
   - A start during an interrupted rollback is refused, and no longer keeps the VM from starting after the rollback was repeated.
+  - A SAS disk that is not ready counts as one that doesn't answer, also behind a RAID controller.

@@ -154,6 +154,9 @@ def is_silent(found: dict[str, Any]) -> bool:
     device = found.get("device", {})
     if device.get("protocol") == "ATA":
         return bool(found.get("smart_support", {}).get("enabled"))
+    # With one that is NOT READY, smartctl ends after its model, before it says whether it has SMART.
+    if found.get("scsi_transport_protocol", {}).get("name", "").startswith("SAS") and "smart_support" not in found:
+        return True
     # A SATA disk that doesn't identify itself counts as SCSI. Other types without a model are USB bridges.
     return (device.get("protocol") == "SCSI" or device.get("type") == "nvme") and not model(found)
 

@@ -131,7 +131,7 @@ class Arrival:
 
     def begin(self) -> Move:
         """Make the volumes, and wait for the source."""
-        details = {"guest": self.guest, "definition": self.definition, "volumes": list(self.sizes)}
+        details: Object = {"guest": self.guest, "definition": self.definition, "volumes": list(self.sizes)}
         details |= {"peer": self.ticket.details["certificate"], "certificate": tunnel.certificate()}
         details |= {key: self.place[key] for key in ("address", "step", "declared")}
         details |= identities.passport(self.ticket.details)

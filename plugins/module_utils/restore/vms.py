@@ -12,6 +12,7 @@ from collections.abc import Collection
 from datetime import UTC, datetime
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup import owners
+from ansible_collections.cairn.hci.plugins.module_utils.backup.records import ORIGIN
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
 from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import read_settings
 from ansible_collections.cairn.hci.plugins.module_utils.command import run
@@ -254,7 +255,7 @@ class RestoredVms(ClaimsChanged, StorageResource):
             fetch.prepare_image(self.storage, self.home, disk["image"], record | about, notes)
             return
         url = source(secret_word(self.storage.store(self.home)), record["backup"], disk["folder"])
-        copy_disk(self.storage[pool], name, url, disk["chunks"], notes | {fetch.ORIGIN: record["backup"]})
+        copy_disk(self.storage[pool], name, url, disk["chunks"], notes | {ORIGIN: record["backup"]})
         # That may have taken hours.
         confirm(vm)
 

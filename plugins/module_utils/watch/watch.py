@@ -26,9 +26,9 @@ if __name__ == "__main__":
     for part in (machine, rules, domains, pacemaker, ceph, members, contents, routers, claims, readers):
         watcher.start(part)
     # These take longer with each volume.
-    for part in (snapshots, pools):
-        watcher.start(part, patience=LISTING_SECONDS)
+    for listing in (snapshots, pools):
+        watcher.start(listing, patience=LISTING_SECONDS)
     # These make their pauses without the bell.
-    for part in (fencings, disks):
-        watcher.start(part, patience=math.inf)
+    for follower in (fencings, disks):
+        watcher.start(follower, patience=math.inf)
     watcher.listen()

@@ -108,3 +108,9 @@ def test_errors(report, errors):
 )
 def test_health(report, said):
     assert smart.health(report).items() >= said.items()
+
+
+@pytest.mark.parametrize(("more", "silent"), [({}, True), ({"smart_support": {"available": False}}, False)])
+def test_a_sas_disk_that_is_not_ready_is_not_one_without_smart(more, silent):
+    found = {"device": {"protocol": "SCSI"}, "scsi_model_name": "SEAGATE ST4000NM0023", "smartctl": {"exit_status": 2}}
+    assert smart.is_silent(found | {"scsi_transport_protocol": {"name": "SAS (SPL-4)"}} | more) == silent
