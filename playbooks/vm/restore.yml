@@ -77,6 +77,14 @@
   gather_facts: false
   any_errors_fatal: true
   max_fail_percentage: 0
+  vars:
+    _only_vms: ["{{ _asked.name }}"]
+    # The manager lets this run beside a change of networks, which is writing the rules. Only a new VM may need some of its own.
+    _vm_keeps_rules: "{{ _beside_networks | default(false) and (over | default('', true) | length > 0 or not restore_needs_rules) }}"
+    restore_nics: "{{ hostvars[_asked.name].vm_nics | default([{}]) }}"
+    restore_needs_rules: >-
+      {{ restore_nics | selectattr('groups', 'defined') | length > 0 or cairn_plan.ovn is not none
+         and restore_nics | map(attribute='network', default='') | intersect(cairn_plan.ovn.networks | list + ['']) | length > 0 }}
   roles:
     - {role: cairn.hci.vm, tags: vm}
 

@@ -5,13 +5,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from functools import partial
 from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
+from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem, record_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.playbook_names import as_called
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.specs import schema
@@ -22,6 +23,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.read import reader
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables
 from ansible_collections.cairn.hci.plugins.plugin_utils.reports import plan_text
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import comma_separated
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import SHRINKS
 
 ANSWER = "_preflight_node"
 
@@ -30,6 +32,21 @@ def refusal(problems: Problems) -> dict[str, Any]:
     """Return the result of a task that has found problems."""
     message = as_called("\n".join([*problems.sentences(), "Nothing was changed."]))
     return {"failed": True, "msg": message, "problems": problems.records(as_called)}
+
+
+class RunProblems(Problems):
+    """The problems of a run that may only change some VMs. Tasks enlarge the disks of the others meanwhile."""
+
+    def __init__(self, only: Collection[str] | None) -> None:
+        """None stands for all VMs."""
+        super().__init__()
+        self.only = only
+
+    def add(self, host: str, text: str | Problem) -> None:
+        """Add a problem, unless it is that the disk of another VM is larger than this run's inventory says."""
+        code = (text if isinstance(text, Problem) else record_of(text)).code
+        if self.only is None or host in self.only or code != SHRINKS:
+            super().add(host, text)
 
 
 class ActionModule(ActionBase):
@@ -48,7 +65,7 @@ class ActionModule(ActionBase):
         variables = task_vars or {}
         hostvars, groups = quick(variables["hostvars"]), variables["groups"]
         answers = self.answers(hostvars, groups)
-        options, problems = self.options(variables), Problems()
+        options, problems = self.options(variables), RunProblems(variables.get("_only_vms"))
         problems.extend("", preflight.refused(hostvars, groups, answers.values()))
         if problems:
             return result | refusal(problems)

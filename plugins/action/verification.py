@@ -17,6 +17,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.problem import NOTICE
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.playbook_names import as_called
 from ansible_collections.cairn.hci.plugins.plugin_utils.reports.overview import update_problems, verified
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.steps import within
 
 
 class ActionModule(ActionBase):
@@ -38,6 +39,7 @@ class ActionModule(ActionBase):
         # Only in verify.yml. Other playbooks may have left out the roles that install rules.
         whole = boolean(args.get("backups", False))
         problems = list(judge(plan, found, domains, now(), backups=whole))
+        problems = list(within(problems, plan, variables.get("_only_vms"), variables.get("_powered_vms")))
         # The plan doesn't say what these should be like now.
         others = {*found.get("others", ()), *variables.get("_unfinished_vms", ())}
         problems = [one for one in problems if one.about not in others or one.code == "twice"]
@@ -54,7 +56,8 @@ class ActionModule(ActionBase):
         problems += update_problems(plan, hostvars)
         osds = f" {len(found['ceph']['osds'])} OSDs," if "ceph" in found else ""
         sizes = f"{len(plan['nodes'])} nodes,{osds} {len(plan['vms'])} VMs"
-        summary = f"{sizes}: the cluster matches the inventory."
+        verdict = "this change is carried out" if "_powered_vms" in variables else "the cluster matches the inventory"
+        summary = f"{sizes}: {verdict}."
         for line in (summary, *(one.text for one in problems)):
             Display().display(as_called(line))
         # Without a node that is being removed.

@@ -14,6 +14,8 @@ DOCUMENTATION:
     timeout: {description: Seconds that Ceph has to answer., type: int, default: 30}
     check_mode: {description: Whether the run only predicts., type: bool, default: false}
     spared: {description: The VMs to leave out., type: list, elements: str, default: []}
+    only: {description: The only VMs that may change; all by default., type: list, elements: str}
+    powered: {description: The only VMs that may be started or stopped; all by default., type: list, elements: str}
     restored: {description: What the stage V(disks) has returned of the module C(restored_vm)., type: list, elements: dict, default: []}
 
 EXAMPLES: |

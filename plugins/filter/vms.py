@@ -21,7 +21,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.read.way import NODES, t
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.cloud_init import PRIVATE, merge_documents
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import is_harmless
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import SEED
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.steps import Steps, without
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.steps import Steps, limited, without
 
 # The images at the time of a backup: the inventory may have newer ones of the same names, and both can't be right.
 OLD = {"vm_from", "vm_images", "vm_reuse_disks"}
@@ -43,7 +43,10 @@ def vm_steps(plan: Plan, stage: str, node: str, hostvars: Mapping[str, Object], 
     restored = {vm["name"]: vm["hardware"] for vm in options.get("restored", ()) if "hardware" in vm}
     complete = partial(complete_seeds, hostvars=hostvars)
     plan = without(plan, options["spared"]) if options.get("spared") else plan
-    return Steps(plan, options.get("timeout", 30), options.get("check_mode", False), complete, restored).of(stage, node)
+    only = options.get("only")
+    plan = limited(plan, only, options.get("powered"))
+    steps = Steps(plan, options.get("timeout", 30), options.get("check_mode", False), complete, restored, only)
+    return steps.of(stage, node)
 
 
 def private(vm: str, hostvars: Mapping[str, Object]) -> Object:

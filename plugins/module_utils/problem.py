@@ -9,7 +9,7 @@ Private to the collection.
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 # It needs somebody now.
 ERROR = "error"
@@ -64,6 +64,13 @@ def mistake(path: str, text: str, *, about: str = "", among: tuple[str, ...] = (
     field = re.split(r"\W", path, maxsplit=1)[0]
     found = Sentence(text)
     found.problem = Problem(INVALID, about=about, field=field, text=str(text), path=path, among=among, value=value)
+    return found
+
+
+def coded(code: str, text: str) -> str:
+    """A sentence that programs can tell from other mistakes."""
+    found = Sentence(text)
+    found.problem = replace(record_of(text), code=code)
     return found
 
 

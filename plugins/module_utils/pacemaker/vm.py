@@ -195,6 +195,7 @@ class Vms(Domains):
         self.away = online.keys() - self.remote.keys()
         only = ONLY.get()
         self.context = set() if only is None else {item["name"] for item in self.wanted} - set(only)
+        self.context.update(self.params.get("context", ()))
         self.spared |= self.context
 
     def of_nodes(self, nodes: Iterable[str], ask: Callable[[str], Any]) -> dict[str, Any]:

@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator
 
 from ansible_collections.cairn.hci.plugins.module_utils.health.vms import lost_remedy
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Copies
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
+from ansible_collections.cairn.hci.plugins.module_utils.problem import coded, mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
@@ -28,6 +28,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Pro
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import guest, past
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import BACKUP, origin
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.positions import disk_names
+
+SHRINKS = "shrinks"
 
 
 def written_disks(vm: Machine) -> list[Object]:
@@ -268,11 +270,8 @@ def check_disks(vm: Machine, inventory: Inventory) -> Iterator[str]:
         size = parse_size(disk["size"]) if disk.get("size") else None
         now = there.get(f"{disk['pool']}/{vm.name}.{disk['name']}")
         if size is not None and now is not None and size < now:
-            yield mistake(
-                where,
-                f"{where}.size: the disk has {format_size(now)} and can't be shrunk to {disk['size']} without losing "
-                f"data; set at least {format_size(now)}.",
-            )
+            text = f"{where}.size: the disk has {format_size(now)} and can't be shrunk to {disk['size']} without losing"
+            yield coded(SHRINKS, mistake(where, f"{text} data; set at least {format_size(now)}."))
         image = inventory.images.get(disk["image"]) if disk["image"] else None
         if is_copied(vm, inventory):
             continue

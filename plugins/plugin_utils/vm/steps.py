@@ -9,10 +9,11 @@ Private to the collection.
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import chain
 from typing import Any, cast
 
+from ansible_collections.cairn.hci.plugins.module_utils.problem import NOTICE, Problem
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import Plan
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
@@ -26,6 +27,8 @@ ON_EACH_NODE = (LOCAL_DISKS, NODE, LOCAL_REMOVE)
 OF_VMS = ("identities", "identities_absent", "new_pairs", "restores", "moves", "clones", "records")
 OF_IMAGES = ("disks", "seeds", "disks_absent", "disks_in_use", "seeds_absent")
 SHARING = ("apart", "together")
+# The codes of the problems that only say whether a VM runs.
+OF_POWER = ("off", "power")
 
 
 @dataclass(frozen=True)
@@ -39,6 +42,8 @@ class Steps:
     complete: Callable[[list[Object]], list[Object]]
     # The hardware of VMs that come from backups, which only those know.
     restored: Mapping[str, Any] = field(default_factory=dict)
+    # The only VMs that may change. The plan lists others for their constraints.
+    only: Collection[str] | None = None
 
     def of(self, stage: str, node: str) -> list[Object]:
         """Return the steps of a stage on a node, without those that have no objects."""
@@ -54,6 +59,8 @@ class Steps:
         owners = {one["name"]: owner(one["name"], self.plan["vms"]) for one in arguments.get("images", ())}
         if dotted := {image: vm for image, vm in owners.items() if vm and vm != image.rpartition(".")[0]}:
             step["params"]["owners"] = dotted
+        if module == "vm" and self.only is not None:
+            step["params"]["context"] = sorted({one["name"] for one in arguments["vms"]}.difference(self.only))
         return step
 
     def _held(self, part: str, holder: str) -> list[Object]:
@@ -186,3 +193,23 @@ def without(plan: Plan, vms: Collection[str]) -> Plan:
     others = plan["vms"].keys() - set(vms)
     own = {"ha_vms": [spec for spec in plan["ha_vms"] if spec["name"] in others], "images": plan["images"]}
     return cast("Plan", cast("Object", narrowed(plan, others, others)) | own)
+
+
+def limited(plan: Plan, only: Collection[str] | None, powered: Collection[str] | None) -> Plan:
+    """Return a plan that changes `only` some VMs, and starts or stops only the `powered` ones. None stands for all."""
+    if only is None and powered is None:
+        return plan
+    vms = set(plan["vms"] if only is None else only)
+    found = narrowed(plan, vms, vms if powered is None else set(powered))
+    return cast("Plan", cast("Object", found) | {"images": plan["images"]})
+
+
+def within(
+    problems: Iterable[Problem], plan: Plan, only: Collection[str] | None, powered: Collection[str] | None
+) -> Iterator[Problem]:
+    """Yield the problems after a run that was `limited`. It doesn't fail because of what it had to leave alone."""
+    for one in problems:
+        is_vm = one.about in plan["vms"] and one.about not in plan["storage_vms"]
+        spared = only is not None and one.about not in only and one.code != "twice"
+        unpowered = powered is not None and one.about not in powered and one.code in OF_POWER
+        yield replace(one, level=NOTICE) if is_vm and (spared or unpowered) else one

@@ -20,7 +20,7 @@
 
 - name: Restore, move, clone, create and grow disks, and write the seeds
   cairn.hci.vm_steps:
-    steps: "{{ cairn_plan | cairn.hci.vm_steps('disks', cairn_plan.speaker, hostvars, timeout=_vm_timeout, spared=_vm_spared) }}"
+    steps: "{{ cairn_plan | cairn.hci.vm_steps('disks', cairn_plan.speaker, hostvars, timeout=_vm_timeout, **_vm_limits) }}"
     as_of: "{{ _vm_as_of }}"
   # With pipelining, no password is written to a file on the controller.
   vars:
@@ -32,7 +32,7 @@
 - name: Restore, move, clone, create and grow the disks that only this node reaches
   cairn.hci.vm_steps:
     steps: >-
-      {{ cairn_plan | cairn.hci.vm_steps('local_disks', inventory_hostname, hostvars, timeout=_vm_timeout, check_mode=ansible_check_mode, spared=_vm_spared) }}
+      {{ cairn_plan | cairn.hci.vm_steps('local_disks', inventory_hostname, hostvars, timeout=_vm_timeout, check_mode=ansible_check_mode, **_vm_limits) }}
     as_of: "{{ _vm_as_of }}"
   register: _vm_local_disks
   # Without Ceph, this also gives a node the images that it needs.

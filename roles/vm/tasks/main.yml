@@ -10,18 +10,18 @@
 
 - name: Configure the isolated networks
   ansible.builtin.include_tasks: networks.yml
-  when: cairn_plan.ovn is not none and _vm_changes
+  when: cairn_plan.ovn is not none and _vm_rules
 
 # Playbooks that add VMs run only this role.
 - name: Set up the security groups of VMs on bridges
   ansible.builtin.include_role:
     name: cairn.hci.libvirt
     tasks_from: protection
-  when: cairn_plan.protection is not none and _vm_changes
+  when: cairn_plan.protection is not none and _vm_rules
 
 - name: Define, change, start and stop the VMs of the cluster
   cairn.hci.vm_steps:
-    steps: "{{ cairn_plan | cairn.hci.vm_steps('cluster', cairn_plan.speaker, hostvars, restored=_vm_restored, spared=_vm_spared) }}"
+    steps: "{{ cairn_plan | cairn.hci.vm_steps('cluster', cairn_plan.speaker, hostvars, restored=_vm_restored, **_vm_limits) }}"
     as_of: "{{ _vm_as_of }}"
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
@@ -44,7 +44,7 @@
 
 - name: Define, change, start and stop the VMs of each node
   cairn.hci.vm_steps:
-    steps: "{{ cairn_plan | cairn.hci.vm_steps('node', inventory_hostname, hostvars, restored=_vm_restored, spared=_vm_spared) }}"
+    steps: "{{ cairn_plan | cairn.hci.vm_steps('node', inventory_hostname, hostvars, restored=_vm_restored, **_vm_limits) }}"
     as_of: "{{ _vm_as_of }}"
   register: _vm_domains
   when: cairn_plan.domains[inventory_hostname] | length > 0 and _vm_changes
@@ -54,7 +54,7 @@
   ansible.builtin.include_role:
     name: cairn.hci.ovn
     tasks_from: remove
-  when: _vm_changes and cairn_plan.ovn is none and '/etc/systemd/system/ovn-controller.service.d/cairn-ovn.conf' in cairn_node.files | default({}, true)
+  when: _vm_rules and cairn_plan.ovn is none and '/etc/systemd/system/ovn-controller.service.d/cairn-ovn.conf' in cairn_node.files | default({}, true)
 
 - name: Show which changes need a restart
   ansible.builtin.debug:

@@ -2,7 +2,8 @@
 # In check mode, moved disks are still in their old pools.
 _vm_moving: "{{ ansible_check_mode | ternary(cairn_plan.moves | map(attribute='name') | list, []) }}"
 # In check mode, removed VMs still run, and rbd_image refuses images that are in use.
-_vm_open_disks: "{{ ansible_check_mode | ternary(cairn_plan.disks_in_use, []) }}"
+_vm_open_disks: "{{ cairn_plan.disks_in_use | selectattr('name', 'match', _vm_own_disks) if ansible_check_mode else [] }}"
+_vm_own_disks: "({{ _only_vms | map('regex_escape') | join('|') if _only_vms is defined else '.*' }})[.]"
 # The first node reports the VMs of the cluster, so that each appears once.
 _vm_restarts: >-
   {{ _vm_domains.objects.domain | default([])
@@ -16,9 +17,13 @@ _vm_timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"
 _vm_as_of: "{{ ansible_facts.cairn_node.run_began | default(omit) }}"
 # After its tasks, the manager only needs what follows from the VMs.
 _vm_changes: "{{ not _only_followers | default(false) }}"
+_vm_rules: "{{ _vm_changes and not _vm_keeps_rules | default(false) }}"
 # The manager knows which VMs are being renamed, or are getting their disks back from the trash.
 _vm_unfinished: "{{ _unfinished_vms | default([]) }}"
 # With --limit, nobody would make their local disks, which would then count as lost.
 _vm_beyond_limit: >-
   {{ (cairn_plan.holders | dict2items | rejectattr('value', 'in', ansible_play_hosts_all) | map(attribute='key')) if ansible_limit is defined else [] }}
 _vm_spared: "{{ _vm_unfinished + cairn_plan.out_of_reach + _vm_beyond_limit + _vm_left_out | default([]) }}"
+# A change of the manager and a restore name the VMs that they may change, and those that they may start or stop.
+_vm_outside: "{{ cairn_plan.vms | list | difference(_only_vms) if _only_vms is defined else [] }}"
+_vm_limits: {spared: "{{ _vm_spared }}", only: "{{ _only_vms | default(none) }}", powered: "{{ _powered_vms | default(none) }}"}

@@ -30,6 +30,7 @@ class Played:
         self.runs: dict[str, Run] = {}
         self.tags: dict[str, list[str]] = {}
         self.edited: dict[str, Any] = {}
+        self.given: dict[str, dict[str, Any]] = {}
         self.verdict: tuple[RunState, str] = (RunState.DONE, "")  # of the next checks
         diff = {"before": {"web1": {"memory": "2GiB"}}, "after": {"web1": {"memory": "4GiB"}}}
         self.effects = list(differences(diff, "vm"))
@@ -39,6 +40,7 @@ class Played:
         name = f"run{len(self.runs)}"
         self.tags[name] = about.pop("tags", [])
         self.edited[name] = about.pop("edited", None)
+        self.given[name] = {key: about.pop(key) for key in about.keys() - Run.model_fields.keys()}
         run = Run(
             id=name, verb=verb, author=user.name, answers=answers, queued=datetime.now(UTC), **{"title": ""} | about
         )

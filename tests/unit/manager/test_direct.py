@@ -320,3 +320,18 @@ def test_the_node_that_has_a_local_disk_deletes_it(tmp_path, bring, holder, stat
     run = site.wait(site.runs.start("delete_from_trash", {"pool": "fast", "image": "a.disk0", "id": "x1"}, OPS1).id)
     assert run.state == state
     assert [node for _name, node, _check, _params in site.asked()][:2] == ["192.0.2.11", "192.0.2.12"]
+
+
+def test_a_restore_runs_beside_a_change_of_networks_which_spares_all_vms(tmp_path, bring):
+    (tmp_path / "stub/cairn/server/play.py").write_text(
+        f"import os, time\nwhile os.path.exists('{tmp_path}/hold'): time.sleep(0.02)"
+    )
+    (tmp_path / "hold").touch()
+    site = Site(tmp_path, bring)
+    change = site.changes.propose([Edit(host="nodes", whole_group=True, settings=RULED["nodes"])], OPS1)
+    runs = [site.changes.apply(change.id, OPS1), site.runs.start("restore", {"vm": "web1"}, OPS1)]
+    network, restore = ((tmp_path / "home/runs" / run.id / "env/extravars").read_text() for run in runs)
+    (tmp_path / "hold").unlink()
+    assert [run.state for run in runs] == [RunState.RUNNING] * 2
+    assert "_powered_vms: []\n_only_vms: []" in network
+    assert ("cluster_lock: false" in network, "cluster_lock: false" in restore) == (False, True)

@@ -47,3 +47,11 @@ def test_a_vm_waits_for_its_image():
     image = Turn("image", makes=frozenset({"/images/a"}))
     assert obstacle(Turn("vm", needs=frozenset({"/images/a"})), [image], []) == image
     assert obstacle(Turn("vm", needs=frozenset({"/images/b"})), [image], []) is None
+
+
+@pytest.mark.parametrize("running", [True, False])
+def test_no_change_of_networks_holds_up_a_restore(running):
+    network, restore = Turn("lan", cluster=True, aside=True, running=running), Turn("a", cluster=True, urgent=True)
+    assert obstacle(restore, [network], []) is obstacle(restore, [], [network]) is None
+    assert obstacle(restore, [turn("drain node1", running=running)], [])
+    assert obstacle(network, [restore], []) == restore

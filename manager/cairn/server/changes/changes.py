@@ -19,6 +19,7 @@ from cairn.server.changes import progress
 from cairn.server.changes.commits import Commits
 from cairn.server.changes.drafts import Drafts
 from cairn.server.changes.effects import POWER
+from cairn.server.changes.reach import reach_of
 from cairn.server.inventory.declared import first_cd
 from cairn.server.inventory.findings import Quoted
 from cairn.server.inventory.history import OWN, Record, hosts_of
@@ -117,6 +118,8 @@ class Changes:
         declared = self.inventory.declared
         if "tags" in about and declared(record.base).monitored != declared(about["commit"]).monitored:
             about["tags"] = [*about["tags"], "monitoring", "manager"]
+        if verb in ("site", "rename"):
+            about["reach"] = reach_of(record, declared(record.base), declared(about["commit"]))
         variables = sorted({name for edit in record.edits for name in edit.settings})
         if record.of_vms or verb == "rename" or (variables == ["vm_images"] and not record.pushed):
             images = (image.partition("/") for image in record.restores)

@@ -14,7 +14,17 @@ from cairn.errors import Refused
 from cairn.models import Level, Problem, Run, RunState, Verb
 from cairn.server.runs.folder import Folder
 from cairn.server.runs.order import sources
-from cairn.server.runs.shortcut import CALLS, NOT_RESTORED, Edited, Scope, Shortcut, lasting, scope_of, shared_things
+from cairn.server.runs.shortcut import (
+    CALLS,
+    NOT_RESTORED,
+    Edited,
+    Reach,
+    Scope,
+    Shortcut,
+    lasting,
+    scope_of,
+    shared_things,
+)
 from cairn.server.runs.turns import Turn, operation_of
 from cairn.tenses import title_now
 
@@ -40,6 +50,8 @@ class Active:
     calls: bool = False  # it calls the nodes itself, instead of running its playbook
     edits_vms: bool = False
     scope: Scope | None = None
+    reach: Reach | None = None  # of its change
+    urgent: bool = False
     base: str = ""  # the commit without its change
     # The commit that it was asked for with, and the one to run if that had begun at once.
     commits: tuple[str, str] = ("", "")
@@ -54,6 +66,11 @@ class Active:
     def changes(self) -> bool:
         """Whether no other run may change nodes meanwhile."""
         return self.verb.changes and not self.run.check and not self.calls
+
+    @property
+    def aside(self) -> bool:
+        """Whether a restore need not wait for it."""
+        return self.changes and (self.run.upkeep or bool(self.reach and self.reach.aside))
 
     def consider(self, inventory: Inventory, edited: Edited | None) -> None:
         """Find out whether the run can do without its playbook."""
@@ -89,7 +106,8 @@ class Active:
         # A backup needs its VM on the nodes' list.
         makes |= {f"/listed/{vm}" for vm in self.listed}
         needs |= {f"/listed/{vm}" for vm in run.about if run.verb == "backup"}
-        return Turn(title_now(run), self.changes, operation, frozenset(run.about), makes, needs, not self.is_queued())
+        state = {"running": not self.is_queued(), "aside": self.aside, "urgent": self.urgent}
+        return Turn(title_now(run), self.changes, operation, frozenset(run.about), makes, needs, **state)
 
     def shares(self, other: Active) -> bool:
         """Whether two runs name the same VM or node."""
@@ -104,7 +122,9 @@ class Active:
     def take_over_power(self, others: Sequence[Active]) -> None:
         """Establish the power of the VMs that a playbook is about, too, because that will leave them alone now."""
         if self.scope:
-            theirs = {vm for one in others if one.changes and one.run.change for vm in one.run.about}
+            theirs = {
+                vm for one in others if one.changes and one.reach and not one.is_queued() for vm in one.reach.powered
+            }
             self.scope.powered = [vm for vm in self.scope.vms if vm in {*theirs, *self.scope.powered}]
 
     def give_way(self, later: Active) -> None:

@@ -25,7 +25,7 @@ from cairn.server.runs.catalogue import Catalogue, hosts_in, title_of
 from cairn.server.runs.folder import Progress
 from cairn.server.runs.order import as_yaml, order
 from cairn.server.runs.past import Past
-from cairn.server.runs.shortcut import NOT_RESTORED, Edited
+from cairn.server.runs.shortcut import NOT_RESTORED, Edited, Reach, is_plain_restore
 from cairn.server.runs.turns import obstacle
 from cairn.server.runs.upkeep import Upkeep
 from cairn.server.settings import Settings
@@ -47,6 +47,8 @@ PATIENCE = 5
 # Only the process that reads inventories can import it.
 DIRECT = "cairn.server.runs.direct"
 OVERTAKEN = "Nothing was done, because the power has been cut since."
+# For a restore, while a change of networks or users has the cluster's lock.
+BESIDE = {"cluster_lock": False, "_beside_networks": True}
 # The author of what the manager starts by itself.
 ITSELF = User(name="manager", role=Role.LOOK)
 
@@ -67,6 +69,7 @@ class About(TypedDict, total=False):
     tags: list[str]  # only these parts of the playbook
     upkeep: bool  # it changes neither nodes nor VMs
     edited: Edited  # it only concerns VMs, whose steps may need no playbook
+    reach: Reach  # what its playbook may do to VMs; by default, all that the inventory says
 
 
 class Runs(Background):
@@ -124,7 +127,8 @@ class Runs(Background):
         active = Active(run, self._past.place(run), chosen, variables, about.get("tags", ()))
         if self.login:
             active.consider(self.inventory, about.get("edited"))
-        active.edits_vms = "edited" in about
+        active.edits_vms, active.reach = "edited" in about, about.get("reach")
+        active.urgent = verb.startswith("restore") and is_plain_restore(verb, variables, self.inventory.declared())
         self._add(active)
         return self.get(run.id)
 
@@ -240,7 +244,10 @@ class Runs(Background):
         run, checkout = active.run, self.inventory.tree(active.run.commit)
         how = order(self.settings, active.folder, active.verb.playbook, checkout, self._options(active))
         active.folder.begin()
-        spared = {"_unfinished_vms": vms} if (vms := self.unfinished(run.change)) else {}
+        spared: dict[str, Any] = {"_unfinished_vms": vms} if (vms := self.unfinished(run.change)) else {}
+        spared |= active.reach.variables() if active.reach else {}
+        if active.urgent and any(one.aside and not one.is_queued() for one in self._active.values()):
+            spared |= BESIDE
         # The cluster's lock tells others who has it.
         active.folder.prepare(how, as_yaml({**active.variables, **spared, "awx_user_name": run.author}))
         active.process = active.folder.launch()

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -44,6 +44,24 @@ class Edited(NamedTuple):
     variables: list[str]
     # The images that come back from the trash first, each with `pool`, `name` and `id`.
     restored: Sequence[dict[str, str]] = ()
+
+
+class Reach(NamedTuple):
+    """What the playbook of a change may do to VMs."""
+
+    vms: list[str] | None  # that it may change; None for all
+    powered: list[str]  # that it may start or stop
+    aside: bool = False  # it changes networks or users, so a restore need not wait for it
+
+    def variables(self) -> dict[str, Any]:
+        """Return it for the playbook."""
+        return {"_powered_vms": self.powered} | ({} if self.vms is None else {"_only_vms": self.vms})
+
+    def has(self, vms: Collection[str] | None) -> bool:
+        """Whether it may change one of some VMs. None stands for all."""
+        if self.vms is None or vms is None:
+            return bool(self.vms or vms) or self.vms is vms
+        return not set(self.vms).isdisjoint(vms)
 
 
 class Scope(BaseModel):
@@ -111,6 +129,14 @@ def is_ruled(declared: Declared, vm: str) -> bool:
     isolated = {name for name, network in declared.networks.items() if network["isolated"]}
     nics = nics_of(declared, vm)
     return any(nic.get("groups") or nic["network"] in isolated for nic in nics) or f'"{vm}"' in json.dumps(groups)
+
+
+def is_plain_restore(verb: str, answers: Mapping[str, Any], declared: Declared) -> bool:
+    """Whether a run restores a VM that needs no new rules on the nodes. Of a removed VM, only the backup knows."""
+    if verb != "restore":
+        return verb == "restore_over"
+    alike = [answers["vm"]] if answers["vm"] in declared.vms else declared.vms
+    return answers.get("connected") is False or not any(is_ruled(declared, vm) for vm in alike)
 
 
 def related(declared: Declared, vms: Collection[str]) -> list[str]:

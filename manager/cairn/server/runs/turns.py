@@ -39,6 +39,8 @@ class Turn:
     makes: frozenset[str] = frozenset()
     needs: frozenset[str] = frozenset()
     running: bool = False
+    aside: bool = False  # it changes networks, users or what follows from VMs
+    urgent: bool = False  # it is a restore, which goes on beside those
 
 
 def operation_of(verb: str, power: str, *, edits_vms: bool) -> Operation | None:
@@ -50,6 +52,8 @@ def operation_of(verb: str, power: str, *, edits_vms: bool) -> Operation | None:
 
 def hinders(first: Turn, second: Turn) -> bool:
     """Whether a run has to wait for one that was asked for earlier."""
+    if first.aside and second.urgent:
+        return False
     if (first.cluster and second.cluster) or first.makes & second.needs:
         return True
     if first.operation is None or second.operation is None or first.vms.isdisjoint(second.vms):
@@ -63,5 +67,5 @@ def hinders(first: Turn, second: Turn) -> bool:
 def obstacle(own: Turn, earlier: Iterable[Turn], later: Iterable[Turn]) -> Turn | None:
     """Return the run that one has to wait for; a running one if there is any."""
     found = [one for one in earlier if hinders(one, own)]
-    found += [one for one in later if one.running and one.cluster and own.cluster]
+    found += [one for one in later if one.running and one.cluster and own.cluster and hinders(one, own)]
     return max(found, key=lambda one: one.running, default=None)

@@ -14,7 +14,7 @@ from cairn.private import write_private
 QUIET_SECONDS, RETRY_SECONDS = 30.0, 600.0
 TITLE = "Names, monitoring and backups: updated"
 TAGS = ("vm", "monitoring", "manager")
-VARIABLES = {"_only_followers": True}
+VARIABLES = {"_only_followers": True, "_only_vms": []}
 
 
 class Upkeep:

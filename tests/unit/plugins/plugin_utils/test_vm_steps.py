@@ -6,9 +6,13 @@ import re
 from contextlib import closing
 
 import pytest
+from ansible_collections.cairn.hci.plugins.action.preflight import RunProblems
+from ansible_collections.cairn.hci.plugins.filter.vms import vm_steps
+from ansible_collections.cairn.hci.plugins.module_utils.health.codes import problem
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import on_behalf_of
 from ansible_collections.cairn.hci.plugins.module_utils.operations.stamps import Wish
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.image import Images
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning import preflight
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import steps
 
 from tests.unit.programs import ROOT
@@ -80,3 +84,46 @@ def test_a_disk_with_a_dot_is_claimed_for_its_vm(world, monkeypatch, stage, sett
         images.wanted = params["images"]
         images.reserve({"vms/db1.log.old": []})
         assert store.claimed() == [{"db1": operation}]
+
+
+def test_a_limited_run_starts_and_changes_no_other_vm(world):
+    world.available()
+    world.hosts["web1"]["vm_apart"] = world.hosts["db1"]["vm_apart"] = ["a"]
+    whole = world.plan()
+
+    def calls(stage, **limits):
+        found = vm_steps(whole, stage, "node1", world.variables()["hostvars"], **limits)
+        return {one["module"]: one["params"] for one in found}
+
+    def powers(**limits):
+        given = calls(steps.CLUSTER, **limits)["vm"]
+        return {vm["name"]: vm["power"] for vm in given["vms"] if vm["name"] not in given.get("context", ())}
+
+    assert powers() == {"db1": "running", "web1": "running"}
+    assert powers(powered=["db1"]) == {"db1": "running", "web1": None}
+    assert powers(only=["web1"], powered=[]) == {"web1": None}
+    assert calls(steps.CLUSTER, only=[], powered=[]) == {}
+    assert [one["name"][:5] for one in calls(steps.DISKS, only=[])["rbd_image"]["images"]] == ["base."]
+
+
+@pytest.mark.parametrize(
+    ("only", "powered", "failing"),
+    [
+        (None, None, "off twice paused"),
+        (None, [], "twice paused"),
+        ([], [], "twice"),
+        (["web1"], ["web1"], "off twice paused"),
+    ],
+)
+def test_a_limited_run_does_not_fail_because_of_what_it_left_alone(world, only, powered, failing):
+    found = [problem(code, "", "web1") for code in ("off", "twice", "paused")]
+    assert [one.code for one in steps.within(found, world.plan(), only, powered) if one.fails] == failing.split()
+
+
+@pytest.mark.parametrize(("only", "refused"), [(None, True), (["web1"], True), (["db1"], False), ([], False)])
+def test_a_disk_that_a_task_enlarges_meanwhile_refuses_no_other_run(world, only, refused):
+    world.facts["node1"]["images"] = {"vms/web1.disk0": 30 << 30}
+    problems = RunProblems(only)
+    inventory, options, fetch = world.read(problems)
+    preflight.check(inventory, options, problems, fetch)
+    assert ["can't be shrunk" in one for one in problems.sentences()] == [True] * refused
