@@ -760,6 +760,7 @@ class ChangeState(StrEnum):
     WAITING = "waits for a restart"
     REVERTED = "reverted"
     DISCARDED = "discarded"
+    WITHDRAWN = "withdrawn"  # its run was cancelled or refused before its first step, so the inventory is without it
 
 
 class Change(BaseModel):
@@ -968,6 +969,8 @@ class Run(BaseModel):
     upkeep: bool = Field(default=False, description="Whether it only updates what follows from changed VMs or users")
     waits: str = ""  # for what, such as "the migration of web1 (alice, on node2)"; it can be cancelled meanwhile
     handover: Handover | None = None
+    touched: bool = Field(default=False, description="Whether it has changed something, or may have")
+    unforeseen: list[Effect] = Field(default=[], description="What it was refused for: its prediction lacked these")
 
 
 class Task(BaseModel):

@@ -105,6 +105,7 @@ def output(run: RunName) -> str:
 @command(runs, "cancel", cancels=True)
 def cancel(run: RunName) -> Run:
     """Cancel a run that waits, or stop one after its current step. Running it again finishes the work."""
-    found = connect().cancel(run)
-    advise(found)
+    cairn = connect()
+    found = cairn.cancel(run)
+    advise(cairn, found)
     return found

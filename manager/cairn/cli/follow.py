@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
-from contextlib import nullcontext
+from contextlib import nullcontext, suppress
 
 from rich.live import Live
 from rich.text import Text
@@ -13,7 +13,7 @@ from cairn.cli.command import ENDS, agree
 from cairn.cli.show import change as show_change
 from cairn.cli.show import err, outcome, say, steps
 from cairn.client import Cairn
-from cairn.errors import Refused
+from cairn.errors import Conflict, Refused
 from cairn.models import UNDER_WAY, Change, ChangeState, Run, RunState
 from cairn.tenses import title_now
 
@@ -45,8 +45,8 @@ def watch(cairn: Cairn, run: Run) -> Run:
                 say(f"Waits for {said}. 'cairn runs cancel {now.id}' cancels it.", "yellow")
             if err.is_terminal:
                 live.update(steps(now.steps) if now.steps else Text(f"{title_now(now)}: {outcome(now)}"), refresh=True)
-    if run.state in UNDER_WAY and now.state == RunState.CANCELED:
-        advise(now)
+    if run.state in UNDER_WAY and now.state in (RunState.CANCELED, RunState.REFUSED):
+        advise(cairn, now)
     return now
 
 
@@ -60,9 +60,12 @@ def is_seen(effect: Callable[[], bool]) -> bool:
     return True
 
 
-def advise(run: Run) -> None:
-    """Say how to go on after a run was cancelled whose change is committed."""
-    if run.change and not run.check:
+def advise(cairn: Cairn, run: Run) -> None:
+    """Say what has become of the change of a run that was cancelled or refused."""
+    state = cairn.change(run.change).state if run.change and not run.check else None
+    if state == ChangeState.WITHDRAWN:
+        say(f"The inventory is without this change again; 'cairn changes apply {run.change}' repeats it.", "yellow")
+    elif state == ChangeState.FAILED:
         ways = f"'cairn changes apply {run.change}' goes on, and 'cairn changes revert {run.change}' takes it back"
         say(f"The inventory keeps this change: {ways}.", "yellow")
 
@@ -86,9 +89,16 @@ def consent(cairn: Cairn, change: Change, *, yes: bool, wait: bool) -> Run:
         if not yes:
             agree("Apply?")
     except Refused:
-        cairn.discard(change.id)
+        with suppress(Conflict):  # The inventory has it, as after a push.
+            cairn.discard(change.id)
         raise
-    return follow(cairn, cairn.apply(change.id), wait=wait)
+    run = follow(cairn, cairn.apply(change.id), wait=wait)
+    if run.state == RunState.REFUSED and (change := cairn.change(change.id)).state == ChangeState.OVERTAKEN:
+        say("Nothing was changed, because this would have done more than was predicted.", "yellow")
+        if not yes:
+            return consent(cairn, change, yes=False, wait=wait)
+        err.print(show_change(change))
+    return run
 
 
 def power(cairn: Cairn, vms: list[str], state: str, *, wait: bool) -> Run:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 import sys
+from collections.abc import Callable
 from functools import cache
 from importlib import import_module
 from pathlib import Path
@@ -25,19 +26,26 @@ def recorder(folder: Path) -> Any:
 def play(folder: Path) -> None:
     """Run the playbook as `order.json` says."""
     order = json.loads((folder / "order.json").read_bytes())
-    try:
+    rehearsal = order.pop("rehearsal", None)
+
+    def run(take: Callable[[Any], bool], **instead: str) -> int:
         done = ansible_runner.run(
-            **order,
-            event_handler=lambda event: recorder(folder).take(event),
+            **order | instead,
+            event_handler=take,
             # An interrupted run is found by its missing result.
             cancel_callback=lambda: False,
             fact_cache_type=None,
             suppress_env_files=True,
             quiet=True,
         )
+        return int(done.rc)
+
+    try:
+        status = rehearsal and import_module("cairn.server.runs.rehearsal").rehearse(recorder(folder), rehearsal, run)
+        status = status or run(lambda event: recorder(folder).take(event))
     finally:
         (folder / "env/extravars").unlink(missing_ok=True)
-    recorder(folder).close(done.rc)
+    recorder(folder).close(status)
 
 
 if __name__ == "__main__":

@@ -15,9 +15,6 @@
   vars:
     manager_words: "{{ [manager_incoming, manager_person, manager_inventory.sha256] + manager_flags }}"
     manager_flags: "{{ manager_is_ahead | ternary(['undo'], []) + manager_applied | ternary(['applied'], []) }}"
-    # This role also runs after a node has become unreachable, and in rotate_secrets.yml.
-    manager_unverified: "{{ groups['nodes'] | map('extract', hostvars) | rejectattr('_verify_domains', 'defined') | length }}"
-    manager_applied: "{{ 'all' in ansible_run_tags and not ansible_skip_tags and ansible_limit is undefined and manager_unverified == 0 }}"
   environment:
     PYTHONPATH: "{{ manager_collection }}/manager:{{ manager_collections }}"
   changed_when: true

@@ -35,6 +35,12 @@
     manager_compares and (not manager_is_ahead or manager_ignored | default(false) | bool) and manager_inventory.sha256 not in manager_last
     and not ansible_check_mode
 
+# The run has only got here because its clone has that commit. The cluster doesn't change.
+- name: Tell the manager that its latest commit is applied
+  ansible.builtin.command: runuser -u cairn -- git --git-dir=/var/lib/cairn/inventory.git update-ref refs/applied {{ manager_last.split() | first }}
+  changed_when: false
+  when: manager_is_ahead and manager_applied and not manager_ignored | default(false) | bool and not ansible_check_mode
+
 - name: Start the manager
   ansible.builtin.include_tasks: start.yml
   when: "'manager/start' in _manager_work.work"

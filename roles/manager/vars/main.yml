@@ -91,6 +91,9 @@ manager_source_pattern: "{{ '(.*/)?(hosts|.*[.](ya?ml|json|ini))$' if manager_so
 # The latest commit, and what made it. The manager follows the runs of people until somebody changes its inventory in another way.
 manager_last: "{{ _manager_last.stdout | default('') }}"
 manager_is_ahead: "{{ manager_compares and manager_last | length > 0 and 'run of site.yml' not in manager_last }}"
+# This role also runs after a node has become unreachable, and in rotate_secrets.yml.
+manager_unverified: "{{ groups['nodes'] | map('extract', hostvars) | rejectattr('_verify_domains', 'defined') | length }}"
+manager_applied: "{{ 'all' in ansible_run_tags and not ansible_skip_tags and ansible_limit is undefined and manager_unverified == 0 }}"
 manager_listed: "{{ dict(_manager_listed.stdout_lines | map('split', '\t')) }}"
 # With the files that were pushed to the manager, although the inventory doesn't mention them.
 manager_pushed: "{{ lookup('cairn.hci.archive', inventory_dir, parts=manager_listed | list, for_git=true).files }}"

@@ -37,10 +37,12 @@ with open(f"{folder}/answers") as file:
 if answers[address]:
     print("# ", flush=True)
     about = json.dumps(params["only"] or params) if name == "perform" else ""
-    while any(f'"{vm}"' in about for vm in os.listdir(f"{folder}/busy")):
+    while not call["check_mode"] and any(f'"{vm}"' in about for vm in os.listdir(f"{folder}/busy")):
         print("# Waits for the migration of web1 (on node2)", flush=True)
         time.sleep(0.02)
-    print(json.dumps(answers[address] if name == "look" else answers.get(f"{name} on {address}", answers[name])))
+    own = answers.get("real") if name == "perform" and not call["check_mode"] else None
+    usual = answers[address] if name == "look" else answers.get(f"{name} on {address}", answers[name])
+    print(json.dumps(own or usual))
 """
 DISKS = ["vms/web1.disk0", "vms/db1.disk0", "vms/db1.disk1"]
 CONNECTION = ROOT / "roles/manager/templates/connection.yml.j2"
@@ -141,7 +143,8 @@ def test_a_change_touches_only_its_vm_and_takes_no_lock(tmp_path, bring):
     assert {(name, check) for name, _node, check, _params in site.asked()} == {("look", True), ("perform", True)}
     run = site.apply(change)
     assert (run.state, [step.notes for step in run.steps]) == (RunState.DONE, [["web1: memory 2GiB → 4GiB"]])
-    *looks, (_name, _node, _check, call) = site.asked()
+    *looks, rehearsal, (_name, _node, _check, call) = site.asked()
+    assert rehearsal[::2] == ["perform", True]
     assert [(params["only_vms"], params["run"]) for *_other, params in looks] == [(True, None)] * 3
     assert (call["only"], call["untouched"]) == ({"web1": "change"}, True)
     assert [(vm["name"], vm["memory"], vm["power"]) for vm in site.steps()["vm"]["vms"]] == [("web1", "4GiB", None)]
@@ -208,17 +211,17 @@ def test_a_start_that_waits_does_not_undo_a_later_power_off(tmp_path, bring):
 def test_a_failure_says_what_was_done_before_it(tmp_path, bring):
     site = Site(tmp_path, bring)
     change = site.predict(vm_memory="4GiB")
-    site.answers["perform"] |= {"failed": True, "msg": "Image vms/web1.disk0: the pool is full."}
+    site.answers["real"] = site.answers["perform"] | {"failed": True, "msg": "Image vms/web1.disk0: the pool is full."}
     run = site.apply(change)
-    assert (run.state, [one.text for one in run.problems]) == (RunState.FAILED, [site.answers["perform"]["msg"]])
+    assert (run.state, [one.text for one in run.problems]) == (RunState.FAILED, [site.answers["real"]["msg"]])
     assert run.steps[-1].notes == ["web1: memory 2GiB → 4GiB"]
 
 
 def test_no_vm_starts_before_the_rules_of_its_network(tmp_path, bring):
     site = Site(tmp_path, bring, **RULED)
+    site.answers["perform"]["diff"] = [{"after": {"web1": {"power": "running"}}, "module": "vm"}]
     change = site.predict(vm_memory="4GiB")
     assert site.runs.get(change.run).direct
-    site.answers["perform"]["diff"] = [{"after": {"web1": {"power": "running"}}}]
     assert (reaches_playbook(site.apply(change)), site.steps()) == (True, {})
 
 
@@ -241,21 +244,20 @@ def test_no_playbook_gives_empty_disks_to_a_vm_that_waits_for_its_new_name(tmp_p
     site.runs.unfinished = site.changes.unfinished
     change = site.changes.propose([Edit(host="web1", new_name="www1")], OPS1)
     site.wait(change.run)
-    (tmp_path / "busy/web1").touch()
-    rename = site.changes.apply(change.id, OPS1)
-    site.runs.cancel(site.wait(rename.id, lambda run: run.waits).id)
-    site.wait(rename.id)
+    site.answers["real"] = {"failed": True, "msg": "The pool is full."}
+    site.apply(change)
+    assert site.changes.propose([Edit(host="web1", new_name="www1")], OPS1).id == change.id
     run = site.runs.start("site", {}, OPS1)
     assert '"www1"]' in (tmp_path / "home/runs" / run.id / "env/extravars").read_text()
 
 
 def test_a_change_that_is_applied_again_does_not_undo_a_later_one(tmp_path, bring):
     site = Site(tmp_path, bring)
-    first, good = site.predict(vm_memory="4GiB"), site.answers["perform"]
-    site.answers["perform"] = {"failed": True, "msg": "No."}
+    first = site.predict(vm_memory="4GiB")
+    site.answers["real"] = {"failed": True, "msg": "No."}
     site.apply(first)
-    site.answers["perform"] = good
     site.apply(site.predict(vm_vcpus=3))
+    del site.answers["real"]
     last = site.predict(vm_priority=2)
     (tmp_path / "busy/web1").touch()
     site.runs.start("snapshot", {"vms": "web1"}, OPS1)
@@ -304,7 +306,9 @@ def test_a_vm_of_a_drained_node_starts_after_the_rolling_run(tmp_path, bring):
 def test_what_no_rule_or_certificate_depends_on_is_a_call(tmp_path, bring, variables):
     site = Site(tmp_path, bring, **variables)
     site.answers["192.0.2.11"]["node"]["images"]["vms/web1.nvram"] = 1 << 20
-    site.answers["perform"]["diff"] = [{"after": {"web1": {"resource": {}, "watchdog": True, "cdroms": []}}}]
+    site.answers["perform"]["diff"] = [
+        {"after": {"web1": {"resource": {}, "watchdog": True, "cdroms": []}}, "module": "vm"}
+    ]
     change = site.predict(vm_priority=2, vm_watchdog=True, vm_user="ops")
     assert site.runs.get(change.run).direct
     assert site.apply(change).state == RunState.DONE

@@ -204,7 +204,7 @@ def started_by(user: User, run: Run) -> Run:
     texts = _masked(user, {"title": run.title, "answers": run.answers, "steps": steps}, run.about)
     texts["waits"] = _awaited(user, run.waits)
     problems = problems_for(user, run.problems, run.about)
-    return run.model_copy(update={**texts, "table": "", "handover": None, "problems": problems})
+    return run.model_copy(update={**texts, "table": "", "handover": None, "problems": problems, "unforeseen": []})
 
 
 def claim_for(user: User, claim: Entry) -> Entry | None:

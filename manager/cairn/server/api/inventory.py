@@ -19,7 +19,7 @@ from cairn.server.access import (
     declared_for,
     started_by,
 )
-from cairn.server.access.rights import TENANTS
+from cairn.server.access.rights import TENANTS, may_change
 from cairn.server.api.common import Limit, VmName
 from cairn.server.cluster.picture.networks import networks
 from cairn.server.inventory.files.rules import settings_of
@@ -83,7 +83,11 @@ def propose(proposal: StrictProposal, parts: Parts, user: CurrentUser) -> Change
 
 @router.get("/changes/{change}")
 def change(change: str, parts: Parts, user: CurrentUser) -> Change:
-    """Return a change with its diff and its effects."""
+    """Return a change with its diff and its effects. A push is predicted when somebody asks who may apply it."""
+    found = _show(user, parts.changes.get(change))
+    if not (found.pushed and may_change(parts.users, user, found)):
+        return found
+    parts.changes.foresee(change, user)
     return _show(user, parts.changes.get(change))
 
 

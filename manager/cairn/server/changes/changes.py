@@ -9,7 +9,7 @@ import builtins
 import threading
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager, suppress
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from itertools import islice
 from typing import TYPE_CHECKING, Any
 
@@ -18,8 +18,10 @@ from cairn.models import Change, ChangeState, Edit, Problem, Run, RunState, User
 from cairn.server.changes import progress
 from cairn.server.changes.commits import Commits
 from cairn.server.changes.drafts import Drafts
-from cairn.server.changes.effects import POWER
-from cairn.server.changes.reach import reach_of
+from cairn.server.changes.effects import POWER, recorded
+from cairn.server.changes.leftovers import Leftovers
+from cairn.server.changes.reach import reach_in
+from cairn.server.changes.withdrawals import Withdrawals
 from cairn.server.inventory.declared import first_cd
 from cairn.server.inventory.findings import Quoted
 from cairn.server.inventory.history import OWN, Record, hosts_of
@@ -31,8 +33,7 @@ if TYPE_CHECKING:
     from cairn.server.inventory.inventory import Inventory
 
 LATEST = 50  # runs that may have established a change that failed at first
-# Other ways into a state that the inventory remembers.
-LEADS_TO = {"powered_off": "stopped", "from_cd": "running"}
+FRESH = timedelta(minutes=2)  # for so long, the prediction of a push is shown again
 
 
 class Changes:
@@ -46,26 +47,33 @@ class Changes:
         self.waits: Callable[[str], Collection[str]] | None = None
         self.drafts = Drafts(inventory)
         self.commits = Commits(self.drafts, self._check, self._run)
-        self._busy: set[str] = set()  # the changes that are being applied or discarded
+        self.leftovers = Leftovers(inventory, self._run, lambda: runs.list(limit=LATEST))
+        self.unfinished = self.leftovers.without_disks
+        self.withdrawals = Withdrawals(inventory, self._run, lambda: runs.list(limit=LATEST))
+        runs.settle = self.withdrawals.settle
         self._lock = threading.Lock()
 
     # -- look
 
     def get(self, change: str) -> Change:
         """Return a change by its ID or commit. Raise Missing if there is none."""
-        self.inventory.notice_pushes()
+        self._catch_up()
         return self._show(self.history.get(change))
 
     def list(self, limit: int = 100, only: Callable[[Record], bool] | None = None) -> list[Change]:
         """Return the latest changes, or the latest of `only` some; the last one first."""
-        self.inventory.notice_pushes()
+        self._catch_up()
         return [self._show(record) for record in islice(filter(only, self.history.list()), limit)]
+
+    def _catch_up(self) -> None:
+        self.inventory.notice_pushes()
+        self.withdrawals.settle()
 
     def _show(self, record: Record) -> Change:
         check, run = (self._run(name) for name in (record.check, record.run))
-        by_site = not any(edit.replaced for edit in record.edits) and not progress.moves_disks(record)
-        if record.merged and by_site and not record.applied and (run is None or run.state not in progress.GOOD):
-            run = self._later(record) or run
+        if record.merged and not record.applied and (run is None or run.state not in progress.GOOD):
+            record = self.leftovers.done_by_others(record)
+            run = self._run(record.run)
         reverted = any(one.reverts == record.id and one.merged for one in self.history.list())
         change = self.inventory.public(progress.describe(record, check, run, reverted=reverted))
         if change.state == ChangeState.WAITING and self.waits and not any(map(self.waits, hosts_of(record))):
@@ -78,24 +86,29 @@ class Changes:
         except Missing:  # Somebody has tidied up.
             return None
 
-    def _later(self, record: Record) -> Run | None:
-        """Return a later run of everything that has established a change, too, and remember it."""
-        for run in self.runs.list(limit=LATEST):
-            whole = run.verb == "site" and not (run.check or run.change or run.upkeep) and run.state == RunState.DONE
-            if whole and run.queued > record.at and self.inventory.git.contains(run.commit, record.commit):
-                self.history.save(record.model_copy(update={"run": run.id}))
-                return run
-        return None
-
     # -- propose
 
     def propose(self, edits: Sequence[Edit], user: User, title: str | None = None) -> Change:
         """Commit edits beside the main branch, and begin to check what they would do."""
+        self._catch_up()
+        if again := self.leftovers.repeated(edits):
+            return self._show(again)
         return self._show(self._check(self.drafts.edit(edits, user, title), user))
+
+    def foresee(self, change: str, user: User) -> None:
+        """Begin to predict a push that nobody has applied, unless there is a recent prediction."""
+        record = self.history.get(self.get(change).id)
+        if record.merged and record.pushed and not (record.run or record.applied or record.users):
+            check = self._run(record.check)
+            if check is None or (check.ended and check.ended + FRESH < datetime.now(UTC)):
+                self._check(record.model_copy(update={"foretold": self.drafts.foretell_push(record)}), user)
 
     def revert(self, change: str, user: User, *, empty_disks: bool = False) -> Change:
         """Propose the way back, as a change of its own. Disks come back from the trash, unless empty ones will do."""
+        self._catch_up()
         record = self.history.get(change)
+        if record.withdrawn:
+            raise Conflict(f"{record.title}: this was withdrawn, so there is nothing to take back.")
         if not record.merged:
             raise Conflict(f"{record.title}: this was never applied; discard it instead.")
         if record.users:  # It could bring back a password that has leaked, or lock everybody out.
@@ -103,7 +116,7 @@ class Changes:
         if record.moved:
             raise Conflict(f"{record.title}: it would run twice, here from its old disks; move it back instead.")
         run = self._run(record.run)
-        begun = not run or run.state != RunState.CANCELED or bool(run.steps)
+        begun = not run or not progress.is_untouched(run)
         return self._show(self._check(self.drafts.revert(record, user, empty_disks=empty_disks, begun=begun), user))
 
     def let_go(self, vm: str, user: User) -> None:
@@ -119,7 +132,7 @@ class Changes:
         if "tags" in about and declared(record.base).monitored != declared(about["commit"]).monitored:
             about["tags"] = [*about["tags"], "monitoring", "manager"]
         if verb in ("site", "rename"):
-            about["reach"] = reach_of(record, declared(record.base), declared(about["commit"]))
+            about["reach"] = reach_in(self.inventory, record)
         variables = sorted({name for edit in record.edits for name in edit.settings})
         if record.of_vms or verb == "rename" or (variables == ["vm_images"] and not record.pushed):
             images = (image.partition("/") for image in record.restores)
@@ -129,7 +142,7 @@ class Changes:
 
     def _check(self, record: Record, user: User) -> Record:
         """Save a change, and begin to predict it."""
-        self.history.save(record)
+        record = self.history.save(record.model_copy(update={"finishes": self.leftovers.finished_by(record)}))
         if progress.how(record)[0] == "power" or record.problems:
             return record
         verb, answers, about = self._how(record)
@@ -139,17 +152,17 @@ class Changes:
     @contextmanager
     def _alone(self, change: str) -> Iterator[Record]:
         """Return a change that nobody else may apply or discard meanwhile."""
-        self.inventory.notice_pushes()
+        self._catch_up()
         with self._lock:
             record = self.history.get(change)
-            if record.id in self._busy:
+            if record.id in self.leftovers.busy:
                 raise Conflict(f"{record.title}: somebody is applying this right now.")
-            self._busy.add(record.id)
+            self.leftovers.busy.add(record.id)
         try:
             yield record
         finally:
             with self._lock:
-                self._busy.remove(record.id)
+                self.leftovers.busy.remove(record.id)
 
     def discard(self, change: str) -> None:
         """Forget a change that wasn't applied."""
@@ -180,7 +193,7 @@ class Changes:
 
     def power_edits(self, vms: Sequence[str], state: str) -> builtins.list[Edit]:
         """Return how the inventory remembers a state: not a restart, nor what it says already, nor a VM it lacks."""
-        state = LEADS_TO.get(state, state)
+        state = progress.lasting(state)
         declared = self.inventory.declared().vms if state in POWER else {}
         others = [vm for vm in dict.fromkeys(vms) if vm in declared and declared[vm]["vm_power"] != state]
         return [Edit(host=vm, settings={"vm_power": state}) for vm in others]
@@ -193,7 +206,7 @@ class Changes:
         found = []
         if edits := self.power_edits(vms, state):
             answers = {"vms": [edit.host for edit in edits], "power": state}
-            title = title_of(self.runs.catalogue.verb("power"), answers) if state in LEADS_TO else None
+            title = title_of(self.runs.catalogue.verb("power"), answers) if state in progress.LEADS_TO else None
             found.append(self.apply(self.propose(edits, user, title).id, user, why, power=state))
         if others := [vm for vm in vms if vm not in {edit.host for edit in edits}]:
             found.append(self.runs.start("power", {"vms": others, "power": state}, user))
@@ -210,40 +223,40 @@ class Changes:
             record, now = found, self._show(found)
             if now.state in progress.FINAL:
                 raise Conflict(f"{record.title}: this change can't be applied, it is {now.state}.")
-            if now.state == ChangeState.REFUSED:
+            if now.state == ChangeState.REFUSED or (record.withdrawn and record.problems):
                 raise Quoted(*now.problems, hosts=hosts_of(record))
+            check, last = (self._run(name) for name in (record.check, record.run))
+            record = record.model_copy(update={"unforeseen": [*record.unforeseen, *(last.unforeseen if last else ())]})
+            # Others may have it predicted again on the way, but this is the one that people have seen.
+            seen = progress.with_unforeseen(record, check, None)
             if not record.merged:
-                self._check_unfinished(record)
+                self._check_leftovers(record, user)
                 record = self.commits.merge(record, user, why)
-            verb, answers, about = self._how(record)
-            vms = self.inventory.declared().vms
-            if verb == "power" and any(vms.get(vm, {}).get("vm_power") != answers["power"] for vm in answers["vms"]):
-                raise Conflict(f"{record.title}: the inventory says something else by now; make a new change.")
-            run = self.runs.start(verb, answers | ({"power": power} if power else {}), user, **about)
+            try:
+                run = self._start(record, user, seen, power)
+            except Refused:
+                self.withdrawals.withdraw(record)
+                raise
             self.history.save(record.model_copy(update={"run": run.id}))
-            return run
+        self.withdrawals.settle()
+        return run
 
-    def unfinished(self, own: str) -> builtins.list[str]:
-        """Return the VMs whose disks may still be in the trash or have an old name, but not for the change `own`."""
-        merged = [one for one in self.history.list() if one.merged]
-        over, found = {own, *(one.reverts for one in merged)}, set[str]()
-        for one in merged:
-            if progress.moves_disks(one) and one.id not in over and not one.applied:
-                run = self._run(one.run)
-                found.update(hosts_of(one) if not one.run or (run and run.state != RunState.DONE) else ())
-        return sorted(found)
+    def _check_leftovers(self, record: Record, user: User) -> None:
+        """Refuse a change that would finish one which has failed since its prediction, or spoil one."""
+        self.leftovers.check_disks(record)
+        if failed := [title for one, title in self.leftovers.finished_by(record).items() if one not in record.finishes]:
+            self._check(
+                self.drafts.renew(record, self.inventory.head(), user).model_copy(update={"overtaken": True}), user
+            )
+            raise Overtaken(f'"{failed[0]}" has failed halfway meanwhile; look at the change again.')
 
-    def _check_unfinished(self, record: Record) -> None:
-        """Refuse to change a VM whose disks are still in the trash or have its old name: it would get empty ones."""
-        if progress.how(record)[0] == "power":
-            return
-        merged, hosts = [one for one in self.history.list() if one.merged], set(hosts_of(record))
-        for one in merged:
-            # Whatever else was committed later has passed here, or was pushed.
-            own = hosts.intersection(hosts_of(one)) if progress.how(one)[0] != "power" else set()
-            hosts -= own
-            moves = own and progress.moves_disks(one) and one.id != record.reverts
-            if moves and self._show(one).state in (ChangeState.FAILED, ChangeState.READY):
-                raise Conflict(f"{one.title}: this is not finished; apply it again, or revert it first.")
-            if not hosts:
-                return
+    def _start(self, record: Record, user: User, seen: Run | None, power: str) -> Run:
+        """Start the run of a change that the main branch has."""
+        verb, answers, about = self._how(record)
+        vms = self.inventory.declared().vms
+        if verb == "power" and any(vms.get(vm, {}).get("vm_power") != answers["power"] for vm in answers["vms"]):
+            raise Conflict(f"{record.title}: the inventory says something else by now; make a new change.")
+        # The plan of a VM that gets other disks first can't be made before that has happened.
+        if seen and seen.state == RunState.DONE and not progress.moves_disks(record):
+            about["foreseen"] = recorded(seen)
+        return self.runs.start(verb, answers | ({"power": power} if power else {}), user, **about)

@@ -6,6 +6,7 @@ import threading
 import time
 from collections.abc import Callable
 from contextlib import ExitStack, nullcontext, suppress
+from datetime import UTC, datetime
 from typing import TYPE_CHECKING
 
 from cairn.errors import Conflict, Forbidden, Refused, Unavailable
@@ -43,7 +44,8 @@ class Commits:
     def merge(self, record: Record, user: User, why: str) -> Record:
         """Make a change part of the main branch. Raise Refused if people have to look at it again."""
         head = self.inventory.head()
-        if head != record.base and self.inventory.git.contains(head, record.commit):  # It was cut off right there.
+        # It was cut off right there.
+        if not record.withdrawn and head != record.base and self.inventory.git.contains(head, record.commit):
             return self._merged(record)
         deadline, power = time.monotonic() + PREDICTION_TIMEOUT_SECONDS, progress.how(record)[0] == "power"
         takes = set() if power else self._takes(record)
@@ -100,13 +102,21 @@ class Commits:
             who = next(iter(self.inventory.log(host, limit=1)), None) if touched else None
             text = f"{who.author} has changed {host} meanwhile ({who.title})" if who else f"{host} has changed"
             raise Overtaken(f"{text}; look at the change again.")
+        if not {one.text for one in new.foretold} <= {one.text for one in record.foretold}:
+            self._check(new.model_copy(update={"overtaken": True, "strict": True}), user)
+            raise Overtaken(f"{new.title}: after other changes, this would do more; look at the change again.")
         if takes and takes & room.taken(before, now):
             return self._check(new.model_copy(update={"strict": True}), user)
         return new
 
     def _prepared(self, record: Record, why: str) -> Record:
         """Write down all that a new server needs if this one is killed right after the commit."""
-        before = self.inventory.declared(record.base)
+        before, live = self.inventory.declared(record.base), self.inventory.live
+        # With these, the inventory follows what the cluster has already.
+        follows = record.moved or (
+            record.edits and all(edit.new and live.undeclared(edit.host) for edit in record.edits)
+        )
+        record = record.model_copy(update={"since": datetime.now(UTC), "tentative": not follows})
         if why:
             author = User(name=record.author, role=Role.CHANGE)
             commit = self.inventory.explain(record.commit, f"{record.title}\n\n{why}", author)

@@ -11,8 +11,9 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import som
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.identity import REUSE
 
 from cairn.errors import Conflict, Forbidden, Refused
-from cairn.models import Edit, Problem, User
+from cairn.models import Edit, Effect, Problem, User
 from cairn.server.changes import disks, progress
+from cairn.server.changes.consequences import consequences
 from cairn.server.cluster.news.saved import owner
 from cairn.server.inventory.declared import SHARED, Declared
 from cairn.server.inventory.files.rename import USERS, check_renamed, referrers, renamed_files
@@ -21,12 +22,15 @@ from cairn.server.inventory.history import Record, hosts_of
 from cairn.server.inventory.inventory import Draft
 from cairn.server.inventory.naming import with_names
 from cairn.server.inventory.networks.edits import rebased, removal
+from cairn.server.inventory.networks.words import foretell
 from cairn.server.inventory.revert import merge, opposite
 from cairn.server.inventory.words import coming_back, image_effects, renaming_effects, title_of
 
 if TYPE_CHECKING:
     from cairn.server.inventory.inventory import Inventory
 
+# What people have been shown besides a change's prediction.
+SEEN = ("unforeseen", "finishes")
 EMPTY = ", with empty disks"  # ends a title
 
 
@@ -65,6 +69,13 @@ class Drafts:
         record.foretold += disks.reused(back)
         return record
 
+    def foretell_push(self, record: Record) -> list[Effect]:
+        """Return what a push does as far as the inventory tells."""
+        before, after = (self.inventory.declared(commit) for commit in (record.base, record.commit))
+        stored, known = self.stored() or (), [host for host in hosts_of(record) if host in before.vms]
+        back = [image for image in disks.leaving(after, before, known, stored) if image in stored]
+        return [*foretell(before, after), *consequences(before, after), *disks.reused(back)]
+
     def renew(self, record: Record, head: str, user: User) -> Record:
         """Return the same change, made on a later commit."""
         if record.reverts:  # Its edits don't say all that it takes back.
@@ -73,7 +84,7 @@ class Drafts:
             before, now = (self.inventory.declared(commit) for commit in (record.base, head))
             same = not any(differs(host, before, now) for host in hosts_of(record))
             new = self.edit(rebased(record.edits, before, now), user, record.title if same else None, head)
-        kept = record.model_dump(include={"id", "author", "at", "check", "overtaken", "strict", "moved"})
+        kept = record.model_dump(include={"id", "author", "at", "check", "overtaken", "strict", "moved", *SEEN})
         return new.model_copy(update=kept)
 
     def _record(self, draft: Draft, title: str | None, user: User, *, pushed: bool = False) -> Record:
@@ -96,6 +107,7 @@ class Drafts:
             trashed=self._trashed(draft.edits, through or commit),
             left=draft.left,
         )
+        record.foretold += [] if record.problems else consequences(before, after)
         hosts = hosts_of(record)
         only_vms = all(host in before.vms or host in after.vms for host in hosts)
         record.of_vms = "tags" in progress.how(record)[2] and only_vms

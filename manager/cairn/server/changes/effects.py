@@ -9,9 +9,9 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
 
 from cairn.models import Edit, Effect, EffectCode, Restart, Run
-from cairn.server.changes.foreign import image_of, is_foreign, named
+from cairn.server.changes.foreign import is_foreign, named
 from cairn.server.inventory.history import Record, hosts_of
-from cairn.server.runs.differences import IMAGE, SEED, word
+from cairn.server.runs.differences import IMAGE, SEED, VM, image_of, word
 from cairn.words import UNITS, size
 
 POWER = {"running": "starts", "stopped": "shuts down", "paused": "is paused"}
@@ -50,16 +50,16 @@ def effects(record: Record, run: Run, check: Run | None = None) -> Iterator[Effe
     predicted = [one for one in recorded(check) if not is_foreign(record, one)] if check and not run.check else []
     for edit in record.edits:
         own, foreseen = hosts[edit.host], [one for one in predicted if one.about == edit.host]
-        if not _does(own) and _does(foreseen) and not edit.new_name:
+        if not does(own) and does(foreseen) and not edit.new_name:
             yield from _describe(record, edit, foreseen)
             yield Effect(text=f"An earlier run had done that for {edit.host} already.", about=edit.host)
         elif not edit.new_name:  # All about that was foretold.
             yield from _describe(record, edit, own)
-    yield from _of_others(record, others, alone=not _does(foreign))
+    yield from _of_others(record, others, alone=not does(foreign))
     yield from named([_reworded(one) for one in foreign], check=run.check)
 
 
-def _does(found: Sequence[Effect]) -> bool:
+def does(found: Sequence[Effect]) -> bool:
     """Whether anything is done. What waits for a restart is reported by each run until then."""
     return any(one.code != EffectCode.MESSAGE and one.restart != Restart.LATER for one in found)
 
@@ -128,8 +128,9 @@ def _changes(edit: Edit, own: Sequence[Effect]) -> Iterator[Effect]:
         names = [name.removeprefix("vm_") for name in edit.settings if name.removeprefix("vm_") not in waits]
         text = f"{host}: {', '.join(names).replace('_', ' ') or 'resource'} changes"
         text = text if one.field == "resource" else _reworded(one).text
-        text = text if one.code == EffectCode.MESSAGE else f"{text}. {end}"
-        yield one.model_copy(update={"text": text, "restart": how, "warning": restarts})
+        switches = one.field == "power"
+        text = text if one.code == EffectCode.MESSAGE else f"{text}." if switches else f"{text}. {end}"
+        yield one.model_copy(update={"text": text, "restart": how, "warning": restarts or switches})
     if restarts and not now:
         yield Effect(code=EffectCode.RESTARTED, text=end, about=host, warning=True, restart=how)
     for field, one in sorted(waits.items()):
@@ -160,6 +161,12 @@ def _reworded(one: Effect) -> Effect:
         return one
     if image := image_of(one):
         return one.model_copy(update={"text": f"the image {image} is copied to the cluster's storage"})
+    if (one.kind, one.field) == (VM, "power") and one.after in POWER:
+        verb = "goes on" if (one.before, one.after) == ("paused", "running") else POWER[one.after]
+        return one.model_copy(update={"text": f"{one.about} {verb}", "warning": True})
+    if one.kind == VM and one.code == EffectCode.REMOVED and one.field.startswith("disks."):
+        text = f"{one.about}: {one.field.removeprefix('disks.')} is detached, and stays in its pool with its data"
+        return one.model_copy(update={"text": text})
     what = one.text.removeprefix(f"{one.item}: ")
     if one.before is not None or one.after is not None:
         before, after = _amount(one.before), _amount(one.after)

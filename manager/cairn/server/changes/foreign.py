@@ -4,16 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.cairn.hci.plugins.module_utils.trash.contents import BASE
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
-
 from cairn.models import Edit, Effect, EffectCode, Restart
 from cairn.server.inventory.history import Record
 from cairn.server.inventory.networks.kinds import VARIABLES
 from cairn.server.inventory.networks.words import LINK
-from cairn.server.runs.differences import IMAGE, SEED, VM
+from cairn.server.runs.differences import IMAGE, OF_VMS, SEED, VM, image_of
 
-OF_VMS = {VM, IMAGE, "vm disk", "cloud init seed"}  # kinds of objects
 MEMORY, CPUS = {"vm_memory", "vm_memory_max", "vm_hugepages"}, {"vm_vcpus", "vm_vcpus_max"}
 # Fields of a VM, each with the variables that can change it.
 CAUSES = {
@@ -28,11 +24,6 @@ CAUSES = {
 WIDE = {"vm_os", "vm_flavour", "vm_hardware", "vm_machine", "vm_state", "vm_restart", "vm_node", "vm_ha", "vm_mirror"}
 # What VMs take over from their nodes and networks.
 FROM_NODES = ("nics", "cpu", "machine", "resource", "monitors", SEED)
-
-
-def image_of(one: Effect) -> str:
-    """Return the entry of vm_images that an effect is about, if any."""
-    return one.about.removeprefix(BASE) if one.item.partition("/")[2].startswith(BASE) else ""
 
 
 def is_foreign(record: Record, one: Effect) -> bool:
@@ -62,10 +53,8 @@ def _has_other_cause(edit: Edit, one: Effect) -> bool:
 
 
 def named(effects: Sequence[Effect], *, check: bool) -> Iterator[Effect]:
-    """Yield foreign effects as such. What a check finds may be done or outdated by the time of the run."""
+    """Yield each foreign effect as such."""
     done = [one for one in effects if one.code != EffectCode.MESSAGE and one.restart != Restart.LATER]
-    if check and done:
-        names = some(list(dict.fromkeys(image_of(one) or one.about for one in done)))
-        yield Effect(text=f"Not part of this change: there are other differences from the inventory, in {names}.")
-    for text, about in () if check else {one.text: one.about for one in done}.items():
-        yield Effect(text=f"Not part of this change, but done by the same run: {text}", about=about)
+    how = "the same run will do it" if check else "done by the same run"
+    for one in {one.text: one for one in done}.values():
+        yield one.model_copy(update={"text": f"Not part of this change, but {how}: {one.text}", "warning": check})

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from cairn.models import UNDER_WAY, Change, ChangeState, Effect, Problem, Restart, Run, RunState
-from cairn.server.changes.effects import POWER, effects, switched
+from cairn.models import UNDER_WAY, Change, ChangeState, Effect, EffectCode, Problem, Restart, Run, RunState, Step
+from cairn.server.changes.effects import POWER, does, effects, recorded, switched
 from cairn.server.changes.foreign import is_foreign
 from cairn.server.inventory.history import Record, hosts_of
 from cairn.server.inventory.networks.words import untold
@@ -15,6 +15,8 @@ GOOD = {*UNDER_WAY, RunState.DONE}
 FINAL = {ChangeState.APPLYING, ChangeState.APPLIED, ChangeState.WAITING, ChangeState.REVERTED, ChangeState.DISCARDED}
 HALF = "The inventory has this change, but the cluster doesn't yet."
 KEYS = "Logins follow this change already, but new SSH keys for the inventory don't work yet. Apply it again."
+# Other ways into a state that the inventory remembers.
+LEADS_TO = {"powered_off": "stopped", "from_cd": "running"}
 VMS = ["vm", "verify"]  # the parts of site.yml that VMs need
 
 
@@ -46,6 +48,26 @@ def how(record: Record) -> tuple[str, dict[str, Any], dict[str, Any]]:
     return "site", {}, about | ({"tags": VMS} if only_vms else {})
 
 
+def lasting(power: str) -> str:
+    """Return the state that the inventory remembers for a way to start or stop a VM."""
+    return LEADS_TO.get(power, power)
+
+
+def is_untouched(run: Run) -> bool:
+    """Whether a run has ended before its first step."""
+    ended = run.state in (RunState.CANCELED, RunState.REFUSED) or (
+        run.state == RunState.INTERRUPTED and not run.started
+    )
+    return ended and not run.touched and not does(recorded(run))
+
+
+def with_unforeseen(record: Record, check: Run | None, run: Run | None) -> Run | None:
+    """Return the prediction of a change, with all that its runs have found beyond it."""
+    if check and (more := [*record.unforeseen, *(run.unforeseen if run else ())]):
+        return check.model_copy(update={"steps": [*check.steps, Step(title="", effects=more)]})
+    return check
+
+
 def moves_disks(record: Record) -> bool:
     """Whether a change gives VMs disks that site.yml would not find."""
     return bool(record.restores) or any(edit.new_name for edit in record.edits)
@@ -54,13 +76,14 @@ def moves_disks(record: Record) -> bool:
 def describe(record: Record, check: Run | None, run: Run | None, *, reverted: bool) -> Change:
     """Return a change as people see it."""
     state = state_of(record, check, run, reverted=reverted)
-    latest = run or check
+    latest, check = run or check, with_unforeseen(record, check, run)
     problems = [*record.problems, *(latest.problems if latest else [])]
+    shown = check if run is None or run.unforeseen else run
     if record.merged and state in (ChangeState.FAILED, ChangeState.READY):
         text = KEYS if record.users else f"{HALF} Apply it{' again' if run else ''}, or revert it."
         problems.append(Problem(text=text, about=", ".join(hosts_of(record))))
     more = {
-        "effects": [*record.warnings, *_effects(record, latest, check)],
+        "effects": [*record.warnings, *_effects(record, shown, check)],
         "problems": problems,
         "run": latest.id if latest else "",
     }
@@ -71,13 +94,15 @@ def state_of(record: Record, check: Run | None, run: Run | None, *, reverted: bo
     """Return how far a change is."""
     if record.discarded or (record.merged and reverted):
         return ChangeState.DISCARDED if record.discarded else ChangeState.REVERTED
+    if record.withdrawn or (run and run.unforeseen):
+        return ChangeState.OVERTAKEN if run and run.unforeseen and not record.problems else ChangeState.WITHDRAWN
     if record.applied or (record.merged and run):
         return _after(record, run) if run else ChangeState.APPLIED
-    if record.problems or (check and check.state not in GOOD):
+    if record.problems or (check and check.state not in GOOD and not record.merged):
         return ChangeState.REFUSED
-    if record.overtaken:
-        return ChangeState.OVERTAKEN
-    return ChangeState.CHECKING if check and check.state in UNDER_WAY else ChangeState.READY
+    if check and check.state in UNDER_WAY:
+        return ChangeState.CHECKING
+    return ChangeState.OVERTAKEN if record.overtaken else ChangeState.READY
 
 
 def _after(record: Record, run: Run) -> ChangeState:
@@ -91,12 +116,21 @@ def _after(record: Record, run: Run) -> ChangeState:
     return ChangeState.WAITING if waits else ChangeState.APPLIED
 
 
+def finishing(record: Record) -> Iterator[Effect]:
+    """Yield that a change does the rest of others."""
+    for title in record.finishes.values():
+        yield Effect(text=f'This also finishes "{title}", which has failed halfway.', warning=True)
+
+
 def _effects(record: Record, run: Run | None, check: Run | None) -> Iterator[Effect]:
     """Yield what a change does or did."""
-    if how(record)[0] == "power":
+    if how(record)[0] == "power" and not record.withdrawn:
         yield from (switched(edit, run.answers.get("power", "") if run else "") for edit in record.edits)
     elif run and run.state == RunState.DONE:
         yield from record.foretold
-        yield from untold(record.foretold, record.edits, effects(record, run, check))
+        yield from finishing(record)
+        told = {one.about for one in record.foretold if one.warning} - {""}
+        rest = untold(record.foretold, record.edits, effects(record, run, check))
+        yield from (one for one in rest if not (one.code == EffectCode.UNCHANGED and one.about in told))
     elif run and run.check and run.state in UNDER_WAY:
         yield from record.foretold

@@ -3,13 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import TYPE_CHECKING
 
 from cairn.models import NetworkKind
+from cairn.server.changes.progress import how
 from cairn.server.inventory.declared import Declared
 from cairn.server.inventory.history import Record, hosts_of
 from cairn.server.inventory.networks.kinds import VARIABLES
 from cairn.server.inventory.networks.parts import Difference, differences, vms_of
-from cairn.server.runs.shortcut import POWERING, Reach, nics_of
+from cairn.server.runs.shortcut import POWERING, Reach, is_ruled, nics_of
+
+if TYPE_CHECKING:
+    from cairn.server.inventory.inventory import Inventory
 
 
 def is_of_networks(record: Record) -> bool:
@@ -36,6 +41,26 @@ def reach_of(record: Record, before: Declared, after: Declared) -> Reach:
         return Reach(None, powered)
     own = {*record.concerns, *hosts_of(record), *_having_images(before, after)}
     return Reach(sorted(own & after.vms.keys()), powered)
+
+
+def reach_in(inventory: Inventory, record: Record) -> Reach:
+    """Return the same for a change in an inventory."""
+    return reach_of(record, inventory.declared(record.base), inventory.declared(record.through or record.commit))
+
+
+def overlap(inventory: Inventory, record: Record, other: Record) -> bool:
+    """Whether the run of a change does some of the work of another one, if that is left to do."""
+    if record.users or other.users or "power" in (how(record)[0], how(other)[0]):
+        return False
+    if record.of_vms and other.of_vms and record.concerns is not None and other.concerns is not None:
+        return not set(record.concerns).isdisjoint(other.concerns)
+    own, theirs = reach_in(inventory, record), reach_in(inventory, other)
+    if other.of_vms or not other.of_nodes:
+        return own.has(theirs.vms)
+    if not record.of_vms or not theirs.aside:
+        return not record.of_vms
+    # The playbook of a VM with rules writes those of all networks.
+    return own.has(theirs.vms) or any(is_ruled(inventory.declared(record.commit), vm) for vm in own.vms or ())
 
 
 def _having_images(before: Declared, after: Declared) -> Iterator[str]:

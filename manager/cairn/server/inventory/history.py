@@ -54,6 +54,11 @@ class Record(BaseModel):
     applied: bool = False  # by a run of site.yml elsewhere
     overtaken: bool = False  # it was rebased, and nobody has looked at it since
     discarded: bool = False
+    since: datetime | None = None  # when the main branch got it
+    tentative: bool = False  # the main branch has it, and loses it again if its run ends before its first step
+    withdrawn: bool = False  # that has happened
+    unforeseen: list[Effect] = []  # what its runs have found beyond its prediction
+    finishes: dict[str, str] = {}  # the changes that failed halfway and whose rest it does, each with its title
     reverts: str = ""  # the change that it takes back
 
     def as_change(self, state: ChangeState = ChangeState.APPLIED) -> Change:
@@ -86,7 +91,8 @@ class History:
 
     def _catch_up(self) -> None:
         """Note the changes that the main branch has got just before a server was killed."""
-        if waiting := [record for record in self._records.values() if not record.merged and self.git.head()]:
+        waiting = [record for record in self._records.values() if not (record.merged or record.withdrawn)]
+        if waiting and self.git.head():
             moves = set(self.git.text("log", "-g", "--format=%H %gs", MAIN).splitlines())
             for record in waiting:
                 if f"{record.commit} {OWN}{record.id}" in moves:

@@ -77,10 +77,15 @@ class Draft:
         return {vm: self.before.order[vm] for vm in gone}
 
     @property
+    def mistakes(self) -> list[Problem]:
+        """What Ansible and the checks of the variables find afterwards, and didn't before."""
+        hosts = [edit.host for edit in self.edits]
+        return list(added(self.before.findings, (one.locate(self.edits) for one in self.after.findings), hosts))
+
+    @property
     def problems(self) -> list[Problem]:
         """What is wrong because of the edits. Each of them must have had its effect."""
-        hosts = [edit.host for edit in self.edits]
-        problems = list(added(self.before.findings, (one.locate(self.edits) for one in self.after.findings), hosts))
+        problems = self.mistakes
         known = {problem.field for problem in problems}
         for edit in self.edits:
             now = self.after.find(edit.host) or {}

@@ -11,7 +11,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUT
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 
 from cairn.errors import Refused
-from cairn.models import Level, Problem, Run, RunState, Verb
+from cairn.models import Effect, Level, Problem, Run, RunState, Verb
 from cairn.server.runs.folder import Folder
 from cairn.server.runs.order import sources
 from cairn.server.runs.shortcut import (
@@ -53,8 +53,8 @@ class Active:
     reach: Reach | None = None  # of its change
     urgent: bool = False
     base: str = ""  # the commit without its change
-    # The commit that it was asked for with, and the one to run if that had begun at once.
-    commits: tuple[str, str] = ("", "")
+    asked: str = ""  # the commit that it was asked for with
+    foreseen: list[Effect] | None = None  # the prediction that somebody has agreed to
     things: tuple[frozenset[str], frozenset[str]] = (frozenset(), frozenset())  # that it makes, and needs
     listed: set[str] = field(default_factory=set)  # the VMs that it puts on the nodes' lists
     adopted: bool = False  # from the previous server
@@ -80,8 +80,6 @@ class Active:
             self.things = shared_things(self.scope, after) if self.scope else self.things
         if edited and edited.restored and not self.scope:
             raise Refused(NOT_RESTORED)
-        if self.scope and not self.run.check:
-            self.commits = (self.run.commit, inventory.latest(self.run.commit))
         self.calls = bool(self.scope) or (self.run.verb in CALLS and self.run.answers.get("power") != "from_cd")
 
     def defer(self) -> None:
@@ -112,6 +110,14 @@ class Active:
     def shares(self, other: Active) -> bool:
         """Whether two runs name the same VM or node."""
         return not set(self.run.about).isdisjoint(other.run.about)
+
+    def would_finish(self, other: Active) -> bool:
+        """Whether it would carry out the change of another run, which waits, if its inventory had that."""
+        if self.run.check or other.run.check or not other.run.change or not other.is_queued():
+            return False
+        if self.scope and self.calls:
+            return self.shares(other) or bool(other.reach and other.reach.has(self.scope.vms))
+        return self.changes
 
     def wait_for(self, what: str) -> None:
         """Say what it waits for; nothing if it doesn't."""
@@ -157,6 +163,7 @@ class Active:
             shutdown_timeout=max((int(one) for one in given if one.isdecimal()), default=SHUTDOWN_TIMEOUT),
             local_pools=sorted({name for name, pool in pools if pool.get("kind") == "local"}),
             scope=self.scope,
+            foreseen=self.foreseen,
         )
         if self.scope:
             found.sources, found.facts = needed(inventory, run.commit, self.scope), settings.home / "facts.json"

@@ -18,10 +18,12 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import known_im
 
 from cairn.server.inventory.outline import Excerpt
 from cairn.server.inventory.worker import Loader, with_vault
+from cairn.server.runs.differences import STEPS, VMS, differences
 from cairn.server.runs.facts import QUICK_SECONDS, Facts
+from cairn.server.runs.foreseen import unforeseen
 from cairn.server.runs.planning import Planner, Unreadable
 from cairn.server.runs.shortcut import NOT_RESTORED, Scope
-from cairn.server.runs.task import Task, Uncertain, checked
+from cairn.server.runs.task import Failed, Task, Uncertain, checked
 
 MODULES = (
     *("cloud_init_seed", "domain", "node_image", "node_info", "rbd_image", "rbd_image_info", "rbd_trash"),
@@ -180,13 +182,23 @@ class Change:
                 return node, images
         raise Uncertain("Ceph doesn't tell of clones")
 
-    def require_self_contained(self, calls: list[tuple[str, str, list[Object]]], only: Object) -> None:
-        """No VM may start or get an interface before the rules of its network are there."""
+    def rehearse(self, calls: list[tuple[str, str, list[Object]]], only: Object) -> None:
+        """Make all calls in check mode, and go no further if they would fail, or do more than was predicted."""
+        diffs = []
         for _title, node, own in calls:
-            result = self.task.call([node], [one for one in own if one["returns"]], only, check=True)[1]
-            fields = {field for diff in result.get("diff", ()) for after in diff["after"].values() for field in after}
-            if result.get("failed") or not {field.partition(".")[0] for field in fields} <= SELF_CONTAINED_FIELDS:
-                raise Uncertain("a VM with rules would start, or change in more than its own settings")
+            result = self.task.call([node], own, only, check=True)[1]
+            if result.get("failed"):
+                raise self.task.refuse(result["msg"], result.get("problems", ()))
+            diffs += result.get("diff", ())
+        foreseen = self.order.foreseen
+        if foreseen is not None and (more := unforeseen(foreseen, differences(diffs, STEPS))):
+            self.task.recorder.refuse_unforeseen(more)
+            raise Failed
+        # No VM may start or get an interface before the rules of its network are there.
+        of_vms = (after for diff in diffs if diff["module"] in VMS for after in diff["after"].values())
+        fields = {field.partition(".")[0] for after in of_vms for field in after}
+        if self.scope.ruled and not fields <= SELF_CONTAINED_FIELDS:
+            raise Uncertain("a VM with rules would start, or change in more than its own settings")
 
     def upload(self, plan: Plan, node: str) -> list[str]:
         """Copy the files of images to a node, under names that no other task uses. Return these."""
@@ -201,10 +213,10 @@ class Change:
                 image["source"] = paths[image["source"]]
         return [] if self.order.check else list(paths.values())
 
-    def calls(self, planner: Planner, plan: Plan, speaker: str) -> list[tuple[str, str, list[Object]]]:
+    def calls(self, planner: Planner, plan: Plan, speaker: str, *, check: bool) -> list[tuple[str, str, list[Object]]]:
         """Return title, node and steps of each call. Stages that follow each other on one node are one call."""
         timeout = planner.inventory.nodes[speaker].get("ceph_timeout")
-        made = steps.Steps(plan, timeout, self.order.check, partial(complete_seeds, hostvars=planner.hostvars))
+        made = steps.Steps(plan, timeout, check, partial(complete_seeds, hostvars=planner.hostvars))
         found: list[tuple[str, str, list[Object]]] = []
         for stage in steps.STAGES:
             for node in plan["domains"] if stage in steps.ON_EACH_NODE else [speaker]:
@@ -253,11 +265,11 @@ class Change:
         absent = {vm for vm in self.scope.vms if vm in whole["vms"] and whole["vms"][vm]["state"] == "absent"}
         only = {vm: Operation.REMOVE if vm in absent else Operation.CHANGE for vm in self.scope.vms}
         speaker = self.refuse_origins(plan, self.speakers(plan))
-        if self.scope.ruled and not self.order.check:
-            self.require_self_contained(self.calls(planner, plan, speaker), only)
+        if not self.order.check and (self.scope.ruled or self.order.foreseen is not None):
+            self.rehearse(self.calls(planner, plan, speaker, check=True), only)
         copies = self.upload(plan, speaker)
         try:
-            for title, node, own in self.calls(planner, plan, speaker):
+            for title, node, own in self.calls(planner, plan, speaker, check=self.order.check):
                 self.task.perform(title, [node], own, only)
         finally:
             if copies:

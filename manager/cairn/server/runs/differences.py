@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.config_file import AS_GIVEN
+from ansible_collections.cairn.hci.plugins.module_utils.trash.contents import BASE
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import HOME
 
 from cairn.models import Effect, EffectCode, Restart
@@ -19,6 +20,7 @@ STEPS = "vm_steps"
 # Its objects are rows of a database, which mean nothing to people.
 OVN = "ovn_network"
 VM, IMAGE = "VM", "rbd image"
+OF_VMS = {VM, IMAGE, "vm disk", "cloud init seed"}  # kinds of objects
 # The field of a VM that stands for all that cloud-init reads.
 SEED = "seed"
 WORDS = {EffectCode.CREATED: "added", EffectCode.REMOVED: "removed"}
@@ -29,6 +31,11 @@ def owner(item: str) -> str:
     pool, slash, image = item.partition("/")
     found = image.rpartition(".")[0] if slash else pool
     return found if pool and " " not in found else ""
+
+
+def image_of(one: Effect) -> str:
+    """Return the entry of vm_images that an effect is about, if any."""
+    return one.about.removeprefix(BASE) if one.item.partition("/")[2].startswith(BASE) else ""
 
 
 def effect(code: EffectCode, item: str, text: str, **more: Any) -> Effect:

@@ -58,6 +58,8 @@ def main(order: Shortcut) -> None:
         reason = "an unexpected error"
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     if reason and not task.recorder.folder.stop.exists():
+        if task.recorder.calling:
+            task.recorder.folder.touched.touch()
         print(f"Run {order.folder.name} needs its playbook: {reason}.", file=sys.stderr)
         write_private(task.recorder.folder.deferred, reason)
     else:

@@ -14,7 +14,7 @@ from typing import Any
 
 from pydantic import BaseModel
 
-from cairn.models import Handover, Problem, Run, RunState, Step
+from cairn.models import Effect, Handover, Problem, Run, RunState, Step
 from cairn.private import write_private
 from cairn.server.runs.former import effects_in
 from cairn.server.texts import without_logins
@@ -39,6 +39,7 @@ class Progress(BaseModel):
     problems: list[Problem] = []
     table: str = ""
     handover: Handover | None = None
+    unforeseen: list[Effect] = []
 
 
 class Folder:
@@ -50,6 +51,7 @@ class Folder:
         self.path = path
         self.alive = path / "alive"
         self.stop = path / "stop"
+        self.touched = path / "touched"  # it has changed something, or may have
         self.deferred = path / "deferred"  # why the task needs a playbook after all
         self.page = path / "page.html"
         self.variables = path / "env/extravars"  # ansible-runner passes it to ansible-playbook
@@ -123,6 +125,7 @@ class Folder:
     def _run(self) -> Run:
         """Return the run. One without a result and without a process was interrupted."""
         run = Run.model_validate_json((self.path / "run.json").read_bytes())
+        run.touched = self.touched.exists()
         alive, about = self.is_alive(), ", ".join(run.about)
         try:
             progress = self.progress()

@@ -11,6 +11,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
+from cairn.models import Effect
 from cairn.server.runs.folder import Folder
 from cairn.server.settings import Settings
 
@@ -51,6 +52,12 @@ def order(settings: Settings, folder: Folder, playbook: str, checkout: Path, opt
         "cmdline": shlex.join(["--diff", *options]),
         "envvars": environment(settings) | own,
     }
+
+
+def rehearsal(foreseen: Sequence[Effect], options: Sequence[str]) -> dict[str, Any]:
+    """Return what to add to an order, so that its playbook only runs if it would do no more than was predicted."""
+    cmdline = shlex.join(["--diff", "--check", *options])
+    return {"rehearsal": {"cmdline": cmdline, "foreseen": [one.model_dump(mode="json") for one in foreseen]}}
 
 
 def as_yaml(variables: dict[str, Any]) -> str:

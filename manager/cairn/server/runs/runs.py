@@ -15,15 +15,16 @@ from itertools import islice
 from typing import TYPE_CHECKING, Any, Self, TypedDict, Unpack
 
 from cairn.errors import Conflict, Missing, Refused, Unavailable
-from cairn.models import UNDER_WAY, Level, Problem, Role, Run, RunState, User
+from cairn.models import UNDER_WAY, Effect, Level, Problem, Role, Run, RunState, User
 from cairn.server.background import Background
 from cairn.server.inventory.findings import Quoted
 from cairn.server.inventory.git import GitError
+from cairn.server.inventory.withdrawal import without
 from cairn.server.runs import upkeep
 from cairn.server.runs.active import Active
 from cairn.server.runs.catalogue import Catalogue, hosts_in, title_of
 from cairn.server.runs.folder import Progress
-from cairn.server.runs.order import as_yaml, order
+from cairn.server.runs.order import as_yaml, order, rehearsal
 from cairn.server.runs.past import Past
 from cairn.server.runs.shortcut import NOT_RESTORED, Edited, Reach, is_plain_restore
 from cairn.server.runs.turns import obstacle
@@ -69,6 +70,7 @@ class About(TypedDict, total=False):
     tags: list[str]  # only these parts of the playbook
     upkeep: bool  # it changes neither nodes nor VMs
     edited: Edited  # it only concerns VMs, whose steps may need no playbook
+    foreseen: list[Effect]  # it is refused if it would do more than this to VMs
     reach: Reach  # what its playbook may do to VMs; by default, all that the inventory says
 
 
@@ -91,6 +93,8 @@ class Runs(Background):
         self.resting: Callable[[], Sequence[str]] = tuple
         # Called after each run that may have changed something.
         self.ended: Callable[[], None] = lambda: None
+        # Called before the next run begins, after that of a change has ended. It may take the change back.
+        self.settle: Callable[[], None] = lambda: None
         self._upkeep = Upkeep(settings.home / "upkeep")
         # When a playbook has last changed nodes; nobody knows what happened before this server.
         self._changed_at = time.time()
@@ -128,6 +132,7 @@ class Runs(Background):
         if self.login:
             active.consider(self.inventory, about.get("edited"))
         active.edits_vms, active.reach = "edited" in about, about.get("reach")
+        active.asked, active.foreseen = run.commit, about.get("foreseen")
         active.urgent = verb.startswith("restore") and is_plain_restore(verb, variables, self.inventory.declared())
         self._add(active)
         return self.get(run.id)
@@ -176,6 +181,8 @@ class Runs(Background):
             else:
                 active.folder.stop_next()
                 if now:
+                    if not active.calls:  # Nobody knows how far its task has come.
+                        active.folder.touched.touch()
                     active.folder.signal(signal.SIGINT)
                     active.deadline = time.monotonic() + PATIENCE
         return self.get(identity)
@@ -219,10 +226,11 @@ class Runs(Background):
             if not active.has_work():
                 self._give_up(active, RunState.CANCELED, [Problem(text=OVERTAKEN, level=Level.WARNING)])
                 return
-            # A later change of the same VMs is not this one's to make.
-            follows = (one for one in later if one.scope and not one.run.check and one.shares(active))
-            followed = active.calls and bool(active.commits[1]) and any(follows)
-            run.commit = active.commits[1] if followed else self.inventory.latest(active.commits[0] or run.commit)
+            # A change that waits is not this run's to make: somebody may yet cancel it.
+            behind = [*earlier, *later] if active.urgent else later
+            followed = [one.run.change for one in behind if active.would_finish(one)]
+            run.commit = self.inventory.latest(active.asked or run.commit)
+            run.commit = without(self.inventory, run.commit, followed) if followed else run.commit
             active.take_over_power([*earlier, *later])
             active.folder.create(run)
             if not (active.calls and self._call(active, as_of=run.queued.timestamp() if followed else time.time())):
@@ -243,6 +251,8 @@ class Runs(Background):
             return
         run, checkout = active.run, self.inventory.tree(active.run.commit)
         how = order(self.settings, active.folder, active.verb.playbook, checkout, self._options(active))
+        if active.foreseen is not None and active.reach and active.reach.vms != []:
+            how |= rehearsal(active.foreseen, self._options(active) if active.reach.vms is None else ["--tags", "vm"])
         active.folder.begin()
         spared: dict[str, Any] = {"_unfinished_vms": vms} if (vms := self.unfinished(run.change)) else {}
         spared |= active.reach.variables() if active.reach else {}
@@ -297,6 +307,17 @@ class Runs(Background):
         active.run.state, now = state, datetime.now(UTC)
         active.folder.deferred.unlink(missing_ok=True)
         active.folder.write_progress(Progress(started=now, ended=now, state=state, problems=list(problems)))
+        self._settle(active.run)
+
+    def _settle(self, run: Run) -> None:
+        """Have the change of a run kept or withdrawn. Those that build on it go with it."""
+        if not run.change or run.check:
+            return
+        self.settle()
+        for one in list(self._active.values()):
+            waits = one.run.change and not one.run.check and one.is_queued()
+            if waits and self.inventory.history.get(one.run.change).withdrawn:
+                self._give_up(one, RunState.CANCELED)
 
     def adopt(self) -> None:
         """Find the runs that have outlived the previous server."""
@@ -320,6 +341,7 @@ class Runs(Background):
             self._upkeep.end(done=run.state == RunState.DONE)
         elif active.calls and active.scope and active.scope.vms and not run.check:
             self._upkeep.add(())
+        self._settle(run)
         if not run.check:
             self.ended()
         self._past.forget()

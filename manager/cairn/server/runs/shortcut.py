@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pydantic import BaseModel
 
+from cairn.models import Effect
 from cairn.server.inventory.outline import Excerpt
 from cairn.server.settings import Settings
 
@@ -60,7 +61,7 @@ class Reach(NamedTuple):
     def has(self, vms: Collection[str] | None) -> bool:
         """Whether it may change one of some VMs. None stands for all."""
         if self.vms is None or vms is None:
-            return bool(self.vms or vms) or self.vms is vms
+            return self.vms != [] and (vms is None or bool(vms))
         return not set(self.vms).isdisjoint(vms)
 
 
@@ -97,6 +98,7 @@ class Shortcut(BaseModel):
     scope: Scope | None = None
     sources: Excerpt | list[str] = []
     before: Excerpt | list[str] = []  # the inventory without the change; only for a check
+    foreseen: list[Effect] | None = None  # the prediction that somebody has agreed to
     facts: Path = Path()  # where the nodes' last answers are kept
     changed_at: float = 0  # when a playbook has last changed nodes
     upkeep: bool = False  # whether the cluster's lock is that of a run that changes no VM

@@ -13,6 +13,7 @@ from typing import Any
 from cairn.models import Effect, Handover, Problem, RunState, Step
 from cairn.server.runs.differences import differences, looped, message, placements, waiting
 from cairn.server.runs.folder import Folder
+from cairn.server.runs.foreseen import sentence
 
 Event = dict[str, Any]
 RESULTS = {"runner_on_ok", "runner_item_on_ok"}
@@ -34,6 +35,7 @@ class Recorder:
         self.progress = self.folder.progress()
         self.worth = False  # the last step has done something
         self.changed = False
+        self.calling = False  # a call that may change something has not answered yet
         self.refused = True  # only checks have failed
         self.errors: list[str] = []
         self.latest: dict[str, str] | None = None  # while the action settle runs: its last line about each VM
@@ -66,7 +68,9 @@ class Recorder:
             self.fail(kind, data)
         elif event.get("stdout") and kind in (RESULTS if settles else RESULTS | SAID) and self.progress.steps:
             self.worth = True
-            self.changed = self.changed or bool((data.get("res") or {}).get("changed"))
+            if not self.changed and (data.get("res") or {}).get("changed"):
+                self.changed = True
+                self.folder.touched.touch()
             if table := table_in(kind, data, event["stdout"]):
                 self.progress.table = table
             else:
@@ -117,6 +121,9 @@ class Recorder:
         self.worth = True
         self.progress.steps[-1].state = "failed"
         self.refused = self.refused and module_of(data) in CHECKS
+        # The verification comes after the last step.
+        if not self.refused or module_of(data) == "verification":
+            self.folder.touched.touch()
         text = str(result.get("msg") or result.get("censored") or "The task failed.")
         if result.get("rc") and result.get("stderr"):
             text = f"{name_of(data)}: {result['stderr']}"
@@ -131,6 +138,11 @@ class Recorder:
         # Checks run on one host for all.
         where = "" if module_of(data) in CHECKS else host
         self.progress.problems += [one if one.about else one.model_copy(update={"about": where}) for one in found]
+
+    def refuse_unforeseen(self, found: list[Effect]) -> None:
+        """Record that the run would do more than was predicted."""
+        self.worth, self.progress.steps[-1].state, self.progress.unforeseen = True, "failed", found
+        self.progress.problems += [Problem(text=sentence(one), about=one.about) for one in found]
 
     def finish(self, data: Event) -> None:
         """Take in the statistics. A failure from which the playbook has recovered is no problem."""
@@ -147,6 +159,8 @@ class Recorder:
         progress, now = self.progress, datetime.now(UTC)
         if code and self.is_cut_off():
             self.worth, progress.steps[-1].state = True, "failed"
+            if self.calling:
+                self.folder.touched.touch()
         self.end_step(now)
         progress.ended, progress.state = now, self.result(code)
         if progress.state == RunState.FAILED and not progress.problems:

@@ -82,7 +82,10 @@ class Task:
         for node in nodes:
             given = {"steps": steps, "age": time.time() - self.order.as_of, "commit": self.order.commit, "only": only}
             given["untouched"] = not self.recorder.changed
-            result = self.nodes.call(node, checked(STEPS, given, check=check or self.order.check), self.says)
+            call = checked(STEPS, given, check=check or self.order.check)
+            self.recorder.calling = not call.check_mode
+            result = self.nodes.call(node, call, self.says)
+            self.recorder.calling = False
             self.recorder.progress.waits, self.recorder.progress.steps[-1].notes = "", []
             if result is None:
                 continue

@@ -49,3 +49,10 @@ def under_way(view: View) -> dict[str, Entry]:
     busy = [entry for entry in view.history if entry.run and entry.run.state in UNDER_WAY and not entry.run.check]
     busy.sort(key=lambda entry: entry.state == RunState.QUEUED)
     return {name: entry for entry in reversed(busy) for name in entry.about}
+
+
+def halfway(view: View, vm: str) -> list[Entry]:
+    """Return the changes of a VM that have stopped halfway, however long ago, as far as the user may see them."""
+    changes = view.parts.changes
+    seen = (change_for(view.user, changes.get(one.id)) for one in changes.leftovers.failed(vm))
+    return [find(view, change.id) for change in seen if change]

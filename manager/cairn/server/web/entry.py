@@ -94,6 +94,8 @@ class Entry:
         """How far it is; a run knows better than its change while it works, or if it was cancelled."""
         if not self.run:
             return self.change.state if self.change else ""
+        if self.change and self.change.state == ChangeState.WITHDRAWN:
+            return RunState.CANCELED if self.run.state in UNDER_WAY else self.run.state
         known = ChangeState.FAILED if self.run.state == RunState.CANCELED else ChangeState.APPLYING
         if self.change and self.change.state != known:
             return self.change.state
@@ -172,13 +174,23 @@ class Entry:
             return f"Waits for {self.waits}" if self.waits else self.result[:1].upper() + self.result[1:]
         if self.predicts and self.state != RunState.REFUSED:
             return f"{self.result.capitalize()}{took}. A prediction changes nothing."
-        if self.state == RunState.CANCELED and self.run and not self.run.steps:
-            return "Cancelled before it began."
+        if said := self._why_nothing_changed():
+            return said
         if self.state == RunState.CANCELED and self.run and self.run.verb == "backup":
             return "No longer followed. The nodes finish the backup."
         if self.state in VERDICTS:
             return VERDICTS[self.state]
         return f"Done{took}."
+
+    def _why_nothing_changed(self) -> str:
+        """Return the verdict on a run that has ended before its first step; empty for others."""
+        if self.change and self.change.state == ChangeState.WITHDRAWN:
+            return f"{self.result.capitalize()}. Nothing was changed, and the inventory is without this change again."
+        if self.state == ChangeState.OVERTAKEN and self.run and not self.run.check:
+            return "Nothing was changed, because it would have done more than was predicted. Look again."
+        return (
+            "Cancelled before it began." if self.state == RunState.CANCELED and self.run and not self.run.steps else ""
+        )
 
     def progress(self, usual: float | None) -> int:
         """How far it is in percent, if it takes as long as usual."""

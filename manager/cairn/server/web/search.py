@@ -88,6 +88,6 @@ def deeds(parts: Manager, user: User, search: Search) -> Iterator[Entry]:
         if search.before and seen.at >= search.before:
             continue
         # A form proposes while somebody types, so a refused proposal is a typo, and nothing that happened.
-        typo = bool(seen.change and not seen.change.pushed and seen.state == ChangeState.REFUSED)
+        typo = bool(seen.change and not seen.change.pushed and seen.change.state == ChangeState.REFUSED)
         if seen.state in states if states else seen.state not in UNDECIDED and not typo:
             yield seen

@@ -106,10 +106,8 @@ def test_the_disks_of_a_namesake_stay_in_the_trash(changes):
     assert "There was another web1 since" in changes.revert(first.id, OPS1).problems[0].text
 
 
-def test_a_removal_that_never_began_has_left_the_disks_in_their_pools(changes, runs):
-    removal = changes.propose([TRASH], OPS1)
-    runs.end(changes.apply(removal.id, OPS1).id, RunState.CANCELED).steps.clear()
-    back = changes.revert(removal.id, OPS1)
+def test_a_vm_that_comes_back_says_which_disks_it_gets_from_the_pool(changes):
+    back = changes.revert(done(changes, Edit(host="web1", remove=True)).id, OPS1)
     assert back.restores == []
     assert texts(back)[0].startswith("web1 gets from the pool, with the data that is there: disk0, data")
 

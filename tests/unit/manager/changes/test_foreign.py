@@ -9,7 +9,8 @@ from ..conftest import OPS1
 from ..test_changes import memory
 from .conftest import done, texts
 
-OTHERS = "Not part of this change: there are other differences from the inventory, in {}."
+WILL = "Not part of this change, but the same run will do it: "
+DETACHES = f"{WILL}db1: disk1 is detached, and stays in its pool with its data"
 BESIDES = "Not part of this change, but done by the same run: "
 
 
@@ -30,7 +31,7 @@ def test_a_new_iso(changes, runs):
     )
     assert texts(change) == [
         "The image tools is added. It is copied to the cluster's storage now.",
-        OTHERS.format("db1"),
+        DETACHES,
     ]
     assert runs.edited[change.run].variables == ["vm_images"]
 
@@ -40,7 +41,7 @@ def test_a_new_bridge(changes, runs):
     runs.effects += said("bridge", "lab", {}, {"name": "lab"}) + said("bridge", "dmz", {}, {"name": "dmz"})
     change = changes.propose([Edit(host="nodes", whole_group=True, settings={"network_bridges": bridges})], OPS1)
     assert texts(change)[0].startswith("The bridge dmz is created")
-    assert texts(change)[2:] == [OTHERS.format("web1, lab")]
+    assert texts(change)[2:] == [f"{WILL}web1: memory 2 → 4 GiB", f"{WILL}lab: new bridge"]
     assert texts(done(changes, change))[2:] == [f"{BESIDES}web1: memory 2 → 4 GiB", f"{BESIDES}lab: new bridge"]
 
 
@@ -49,20 +50,20 @@ def test_what_vms_take_over_from_a_node_is_the_change_s_own(changes, runs):
     change = changes.propose(
         [Edit(host="node4", new=True, group="nodes", settings={"ansible_host": "192.0.2.14"})], OPS1
     )
-    assert texts(change)[1:] == ["web1: cpu_model Haswell → Westmere", OTHERS.format("db1")]
+    assert texts(change)[1:] == ["web1: cpu_model Haswell → Westmere", DETACHES]
 
 
 def test_a_group_s_setting_concerns_the_vms_that_inherit_it(changes, runs):
     runs.effects += DETACHED
     change = changes.propose([Edit(host="vms", whole_group=True, settings={"vm_memory": "4GiB"})], OPS1)
-    assert texts(change) == ["web1: memory 2 → 4 GiB", OTHERS.format("db1")]
+    assert texts(change) == ["web1: memory 2 → 4 GiB", DETACHES]
 
 
 def test_other_settings_of_the_same_vm(changes, runs):
     change = changes.propose(memory("4GiB"), OPS1)
     runs.effects += [*said("vm", "web1", {"power": "running"}, {"power": "stopped"}), later("web1", "firmware")]
     result = done(changes, change)
-    assert texts(result) == ["web1: memory 2 → 4 GiB. No restart.", f"{BESIDES}web1: power running → stopped"]
+    assert texts(result) == ["web1: memory 2 → 4 GiB. No restart.", f"{BESIDES}web1 shuts down"]
     assert result.state == ChangeState.APPLIED
 
 

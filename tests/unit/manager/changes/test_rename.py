@@ -110,6 +110,8 @@ def test_only_one_vm_and_nothing_else(changes):
 def test_a_reference_that_comes_meanwhile_is_renamed_too(changes):
     change = rename(changes)
     done(changes, Edit(host="db1", settings={"vm_start_after": ["web1"]}))
+    with pytest.raises(Conflict, match="would do more"):
+        done(changes, change)
     assert done(changes, change).state == ChangeState.APPLIED
     assert changes.inventory.declared().vms["db1"]["vm_start_after"] == ["www1"]
 

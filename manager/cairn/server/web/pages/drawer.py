@@ -56,6 +56,9 @@ def drawer_over(view: View, page: str, template: str, **context: Any) -> Respons
 def show(view: Look, identity: str, said: str = "") -> Response:
     """Show a change or a run, however far it is."""
     entry = find(view, identity)
+    if entry.change and entry.change.pushed and may_change(view.parts.users, view.user, entry.change):
+        view.parts.changes.foresee(entry.id, view.user)
+        entry = find(view, identity)
     edits = entry.change.edits if entry.change and not entry.open else []
     gone = {edit.host for edit in edits if edit.remove} - view.declared.vms.keys()
     return drawer(view, "entry", *(name for name in entry.about if name not in gone), entry=entry, said=said)

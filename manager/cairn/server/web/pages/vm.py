@@ -100,6 +100,7 @@ def lead(view: View, name: str) -> dict[str, Any]:
         "vm": vm,
         "status": status(view, vm, {}),
         "busy": busy,
+        "halfway": entries.halfway(view, name),
         "image": declared.get("vm_image") or "",
         # Why a button can't be pressed now.
         "why_not": partial(why_not, view, vm),
