@@ -66,6 +66,7 @@ filter:
   - benchmark_table
   - cib_elements
   - declared_usage
+  - expiring
   - foreign_machine
   - import_cds
   - import_disks
@@ -88,5 +89,6 @@ filter:
   - trash_table
   - unanswered
   - usage_table
+  - vm_effects
   - vm_steps
   - with_user_data

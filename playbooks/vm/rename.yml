@@ -36,6 +36,8 @@
   gather_facts: false
   any_errors_fatal: true
   max_fail_percentage: 0
+  vars:
+    _only_vms: ["{{ new_name }}"]
   roles:
     # The nodes' schedules know VMs by name.
     - {role: cairn.hci.backup, tags: backup}

@@ -18,6 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import Plan
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.way import NODES, through
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports.effects import all_expiring, vm_effects
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.cloud_init import PRIVATE, merge_documents
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import is_harmless
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import SEED
@@ -166,10 +167,12 @@ class FilterModule:
         """Return the filters by name."""
         return {
             "removal_problem": removal_problem,
+            "expiring": all_expiring,
             "inventory_lines": inventory_lines,
             "proxy_command": proxy_command,
             "restored_variables": restored_variables,
             "shutdown_timeout": shutdown_timeout,
+            "vm_effects": vm_effects,
             "vm_steps": vm_steps,
             "with_user_data": with_user_data,
         }

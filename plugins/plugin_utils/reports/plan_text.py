@@ -69,7 +69,10 @@ def fate(vm: VmSummary) -> str:
         return "new"
     if vm["node"] not in there and not vm["ha"]:
         return f"moves from {', '.join(there)}"
-    return f"changes {', '.join(vm['changes'])}" if vm["changes"] else "unchanged"
+    changes = [f"changes {', '.join(vm['changes'])}"] if vm["changes"] else []
+    stops = ["shuts down"] if vm["runs"] and vm["power"] == "stopped" else []
+    starts = ["starts"] if not vm["runs"] and vm["power"] != "stopped" and not vm["away"] else []
+    return ", ".join([*changes, *starts, *stops]) or "unchanged"
 
 
 def node_column(vm: VmSummary) -> str:

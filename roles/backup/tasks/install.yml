@@ -20,6 +20,11 @@
     ansible_pipelining: true
   register: _backup_files
 
+# The manager shows its own sentences.
+- name: Predict which backups and snapshots would expire
+  ansible.builtin.include_tasks: expiring.yml
+  when: ansible_check_mode and _powered_vms is undefined and _backup_files is changed and inventory_hostname == cairn_plan.speaker
+
 - name: Set up the repository
   ansible.builtin.import_tasks: repository.yml
   when: backup_wanted

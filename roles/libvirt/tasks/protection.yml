@@ -19,6 +19,8 @@
           # Left by 1.1.
           - {path: /etc/systemd/system/nftables.service.d/cairn-protection.conf, state: absent}
       register: _libvirt_protection
+      # A prediction names the rules that open and close.
+      diff: "{{ ansible_check_mode or ansible_diff_mode }}"
 
     - name: Load the rules
       ansible.builtin.systemd_service:

@@ -56,6 +56,12 @@
     tasks_from: remove
   when: _vm_rules and cairn_plan.ovn is none and '/etc/systemd/system/ovn-controller.service.d/cairn-ovn.conf' in cairn_node.files | default({}, true)
 
+- name: Show which VMs would start, stop or restart, and which disks they would get or lose
+  ansible.builtin.debug:
+    msg: "{{ _vm_effects }}"
+  run_once: true
+  when: _vm_predicts and _vm_effects | length > 0
+
 - name: Show which changes need a restart
   ansible.builtin.debug:
     msg: "{{ item.name }}: {{ item.restart_fields | join(', ') }} will change at the next start (or now, with vm_restart: allowed)."

@@ -4,6 +4,8 @@
     plan: "{{ cairn_plan.ovn }}"
   run_once: true
   register: _vm_networks
+  # A prediction names the rules that open and close.
+  diff: "{{ ansible_check_mode or ansible_diff_mode }}"
   # The databases refuse a change while they elect another leader.
   retries: 2
 

@@ -24,6 +24,12 @@ _vm_unfinished: "{{ _unfinished_vms | default([]) }}"
 _vm_beyond_limit: >-
   {{ (cairn_plan.holders | dict2items | rejectattr('value', 'in', ansible_play_hosts_all) | map(attribute='key')) if ansible_limit is defined else [] }}
 _vm_spared: "{{ _vm_unfinished + cairn_plan.out_of_reach + _vm_beyond_limit + _vm_left_out | default([]) }}"
-# A change of the manager and a restore name the VMs that they may change, and those that they may start or stop.
+# The manager's changes, and the playbooks that make one VM, name the VMs that they may change, and those that they may start or stop.
 _vm_outside: "{{ cairn_plan.vms | list | difference(_only_vms) if _only_vms is defined else [] }}"
 _vm_limits: {spared: "{{ _vm_spared }}", only: "{{ _only_vms | default(none) }}", powered: "{{ _powered_vms | default(none) }}"}
+# The manager shows its own sentences.
+_vm_predicts: "{{ ansible_check_mode and _powered_vms is undefined }}"
+_vm_effects: >-
+  {{ ([_vm_disks | default({}), _vm_cluster | default({})] + ansible_play_hosts | map('extract', hostvars) | map(attribute='_vm_local_disks', default={})
+      + ansible_play_hosts | map('extract', hostvars) | map(attribute='_vm_domains', default={}))
+     | map(attribute='diff', default=[]) | flatten | cairn.hci.vm_effects }}

@@ -13,12 +13,14 @@ from datetime import UTC, datetime, timedelta
 from itertools import islice
 from typing import TYPE_CHECKING, Any
 
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports.effects import POWER
+
 from cairn.errors import Conflict, Missing, Refused
 from cairn.models import Change, ChangeState, Edit, Problem, Run, RunState, User
 from cairn.server.changes import progress
 from cairn.server.changes.commits import Commits
 from cairn.server.changes.drafts import Drafts
-from cairn.server.changes.effects import POWER, recorded
+from cairn.server.changes.effects import recorded
 from cairn.server.changes.leftovers import Leftovers
 from cairn.server.changes.reach import reach_in
 from cairn.server.changes.withdrawals import Withdrawals

@@ -8,6 +8,7 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import listed
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
 from ansible_collections.cairn.hci.plugins.plugin_utils.reports.effects import expiring
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.backup import bare
 
 from cairn.models import Effect, EffectCode
 from cairn.server.inventory.declared import Declared
@@ -30,7 +31,7 @@ def consequences(before: Declared, after: Declared) -> list[Effect]:
 
 def _kept(vm: Mapping[str, Any]) -> dict[str, Any]:
     """Return the settings for backups and snapshots as the nodes have them."""
-    return {"backup": vm.get("vm_backup"), "keep": vm.get("vm_backup_keep"), "snapshots": vm.get("vm_snapshots")}
+    return {"backup": vm.get("vm_backup"), "keep": bare(vm.get("vm_backup_keep")), "snapshots": vm.get("vm_snapshots")}
 
 
 def _opened(old: Mapping[str, Any], new: Mapping[str, Any], after: Declared) -> Iterator[str]:

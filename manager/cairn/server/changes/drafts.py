@@ -29,8 +29,8 @@ from cairn.server.inventory.words import coming_back, image_effects, renaming_ef
 if TYPE_CHECKING:
     from cairn.server.inventory.inventory import Inventory
 
-# What people have been shown besides a change's prediction.
-SEEN = ("unforeseen", "finishes")
+# What a change keeps when it is made again on a later commit.
+KEPT = ("id", "author", "at", "check", "overtaken", "strict", "moved", "unforeseen", "finishes")
 EMPTY = ", with empty disks"  # ends a title
 
 
@@ -84,8 +84,7 @@ class Drafts:
             before, now = (self.inventory.declared(commit) for commit in (record.base, head))
             same = not any(differs(host, before, now) for host in hosts_of(record))
             new = self.edit(rebased(record.edits, before, now), user, record.title if same else None, head)
-        kept = record.model_dump(include={"id", "author", "at", "check", "overtaken", "strict", "moved", *SEEN})
-        return new.model_copy(update=kept)
+        return new.model_copy(update={name: getattr(record, name) for name in KEPT})
 
     def _record(self, draft: Draft, title: str | None, user: User, *, pushed: bool = False) -> Record:
         title, before, after = title or draft.title, draft.before, draft.after

@@ -7,6 +7,7 @@ from pathlib import PurePath
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports.effects import POWER
 
 from cairn.models import Edit, Effect, EffectCode, Restart, Run
 from cairn.server.changes.foreign import is_foreign, named
@@ -14,7 +15,6 @@ from cairn.server.inventory.history import Record, hosts_of
 from cairn.server.runs.differences import IMAGE, SEED, VM, image_of, word
 from cairn.words import UNITS, size
 
-POWER = {"running": "starts", "stopped": "shuts down", "paused": "is paused"}
 WAYS = {"powered_off": "is powered off", "from_cd": "starts from its CD"}
 # The variables from which cloud-init has the addresses.
 ADDRESSES = {"ansible_host", "vm_nics"}

@@ -9,11 +9,12 @@ from cairn.server.inventory.history import Record
 from cairn.server.inventory.networks.kinds import VARIABLES
 from cairn.server.inventory.networks.words import LINK
 from cairn.server.runs.differences import IMAGE, OF_VMS, SEED, VM, image_of
+from cairn.server.runs.shortcut import POWERING
 
 MEMORY, CPUS = {"vm_memory", "vm_memory_max", "vm_hugepages"}, {"vm_vcpus", "vm_vcpus_max"}
 # Fields of a VM, each with the variables that can change it.
 CAUSES = {
-    "power": {"vm_power"},
+    "power": POWERING,
     **dict.fromkeys(("memory", "memory_max"), MEMORY),
     **dict.fromkeys(("vcpus", "vcpus_max"), CPUS),
     "disks": {"vm_disks", "vm_image", "vm_cdroms", "vm_answer_files", *CPUS},

@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.plugin_utils.reports.effects import POWER
+
 from cairn.models import UNDER_WAY, Change, ChangeState, Effect, EffectCode, Problem, Restart, Run, RunState, Step
-from cairn.server.changes.effects import POWER, does, effects, recorded, switched
+from cairn.server.changes.effects import does, effects, recorded, switched
 from cairn.server.changes.foreign import is_foreign
 from cairn.server.inventory.history import Record, hosts_of
 from cairn.server.inventory.networks.words import untold

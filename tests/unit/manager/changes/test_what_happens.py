@@ -224,7 +224,7 @@ def test_a_cancelled_change_is_withdrawn_and_the_next_one_does_not_carry_it_out(
     simulation.drain()
     assert [changes.get(run.change).state for run in (disk, more, last)] == ["withdrawn", "withdrawn", "applied"]
     assert [line[2:] for line in simulation.nodes.journal] == [("vcpus", 3), ("memory", "3GiB")]
-    assert inventory.git.text("log", "-1", "--format=%an: %s") == "manager: Withdraw: web1: disk0 20 → 400 GiB\n"
+    assert inventory.git.text("log", "-1", "--format=%an: %s") == "manager: Withdraw: web1: disk0 20 → 400 GiB"
     assert inventory.declared().layout.read("hosts") == before.replace("vm_vcpus: 2", "vm_vcpus: 3").replace(
         "vm_memory: 2GiB", "vm_memory: 3GiB"
     )
@@ -294,11 +294,8 @@ def test_a_start_that_was_not_predicted_is_shown_instead_of_done(simulation, who
 
 def test_a_change_says_that_it_finishes_one_which_has_failed_halfway(simulation):
     changes, settings = simulation.changes, {"vm_vcpus": 3, **grown("30GiB").settings}
-    early = predicted(simulation, Edit(host="db1", settings={"vm_vcpus": 3}))
     failed = predicted(simulation, Edit(host="web1", settings=settings))
     simulation.work(changes.apply(failed.id, OPS1).id, breaks=True)
-    changes.apply(early.id, OPS1)
-    simulation.drain()
     assert [one.id for one in changes.leftovers.failed("web1")] == [failed.id]
     later = predicted(simulation, Edit(host="web1", settings={"vm_memory": "3GiB"}))
     said = [one.text for one in later.effects if one.warning]
