@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import pytest
 from cairn.models import Edit
+from cairn.server.changes.leftovers import ESTABLISHED
 from cairn.server.runs.shortcut import Reach, is_plain_restore
 
+from tests.unit.programs import ROOT
+
 from ..conftest import HOSTS, OPS1
-from .conftest import done, push
+from .conftest import done, push, texts
 
 LAN = {"lan": {"ports": ["eno1"]}}
 
@@ -48,3 +51,14 @@ def test_only_some_options_of_a_security_group_reach_its_vms(changes, runs):
 def test_a_push_only_starts_and_stops_the_vms_whose_power_it_changes(changes, runs):
     pushed = push(changes, {"hosts": HOSTS.replace("vm_memory: 4GiB", "vm_power: stopped")})
     assert runs.given[changes.apply(pushed.id, OPS1).id]["reach"] == Reach(None, ["db1"])
+
+
+def test_a_push_is_predicted_and_is_done_after_a_run_from_a_clone(changes):
+    groups = "    network_security_groups: {web: {allow: [tcp/80]}}\n    ceph_osd_devices"
+    pushed = push(changes, {"hosts": HOSTS.replace("    ceph_osd_devices", groups)})
+    changes.foresee(pushed.id, OPS1)
+    predicted = changes.get(pushed.id)
+    assert (predicted.state, "web lets in TCP port 80 from anywhere." in texts(predicted)) == ("ready", True)
+    changes.inventory.git.text("update-ref", ESTABLISHED, pushed.commit)
+    assert changes.get(pushed.id).state == "applied"
+    assert f"update-ref {ESTABLISHED} " in (ROOT / "roles/manager/tasks/main.yml").read_text()

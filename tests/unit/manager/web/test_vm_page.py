@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import re
 
-from cairn.models import ChangeState, Step
+from cairn.models import ChangeState, Edit, RunState, Step
 from cairn.server.manager import Manager
 from cairn.server.runs.differences import differences
 
-from ..conftest import Visit
+from ..conftest import OPS1, Visit
 from .conftest import Desk
 from .forms import Page
 
@@ -109,3 +109,13 @@ def test_a_prediction_says_what_it_cannot_know(desk: Desk) -> None:
     diff = {"before": {"own": {"memory": "3GiB"}}, "after": {"own": {"memory": "2GiB"}}}
     desk.runs.get(change.run).steps = [Step(title="Change the VMs", effects=list(differences(diff, "vm")))]
     assert "give the memory back" in desk.text(f"/changes/{change.id}")
+
+
+def test_a_change_that_has_failed_halfway_is_on_the_page_of_its_vm(desk: Desk) -> None:
+    changes = desk.parts.changes
+    change = changes.propose([Edit(host="own", settings={"vm_vcpus": 3})], OPS1)
+    run = changes.apply(change.id, OPS1)
+    assert "Stopped halfway" not in desk.client.get("/vms/own").text
+    failed, get = run.model_copy(update={"state": RunState.FAILED}), changes.runs.get
+    changes.runs.get = lambda name: failed if name == run.id else get(name)
+    assert re.search(rf"Stopped halfway: <a [^>]*/changes/{change.id}", desk.client.get("/vms/own").text)
