@@ -354,6 +354,10 @@ def test_a_change_waits_and_is_cancelled(cairn: Run, monkeypatch: pytest.MonkeyP
         return get(runs, run).model_copy(update={"state": RunState.CANCELED})
 
     monkeypatch.setattr(DemoRuns, "cancel", cancelled)
+    change, shown = Cairn.change, {"state": "withdrawn"}
+    monkeypatch.setattr(Cairn, "change", lambda *given: change(*given).model_copy(update=shown))
+    assert "The inventory is without this change again" in cairn("runs", "cancel", "for1")[2]
+    shown["state"] = "failed"
     way = "'cairn changes apply change1' goes on, and 'cairn changes revert change1' takes it back"
     code, _output, said = cairn("runs", "cancel", "for1")
     assert (code, way in said) == (0, True)
