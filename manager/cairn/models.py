@@ -202,7 +202,7 @@ class Saved(BaseModel):
     snapshots: list[Snapshot] = []
     backups: list[Backup] = []
     due: datetime | None = None  # when the next good backup must exist; None if there are none on a schedule
-    failed: bool = False  # the last attempt to make a backup
+    failed: bool | None = None  # whether the last attempt to make a backup did; None if there was none
     tested: datetime | None = None  # when a backup was booted the last time
     running: float | None = None  # how much of a backup is done that is being made now, from 0 to 1
 

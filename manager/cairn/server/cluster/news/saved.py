@@ -83,7 +83,7 @@ class Archive:
             snapshots=sorted(snapshots, key=lambda one: one.at),
             backups=sorted(read_points(Backup, given if isinstance(given, list) else []), key=lambda one: one.at),
             due=moment(record.get("due")),
-            failed=bool(record.get("problem")),
+            failed=bool(record.get("problem")) if record else None,
             tested=moment(record.get("tested")),
             running=progress(record.get("running")),
         )
