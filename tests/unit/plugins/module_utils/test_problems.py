@@ -140,7 +140,7 @@ def answer(monkeypatch: pytest.MonkeyPatch, **queries: Any) -> list[tuple[str, i
 
         return query
 
-    for name, value in ({"certificates": []} | queries).items():
+    for name, value in ({"certificates": [], "volumes": {}} | queries).items():
         monkeypatch.setattr(look, name, fake(name, value))
     monkeypatch.setattr(look, "alive", lambda *_pid: True)
     monkeypatch.setattr(look, "can_ask", lambda _conf: True)
@@ -161,10 +161,10 @@ def test_the_speaker_says_whether_it_has_waited(monkeypatch, healthy, busy, wait
 @pytest.mark.parametrize(
     ("storage", "ha", "parts", "complete"),
     [
-        ({}, {"quorum": True}, {"ceph", "ha", "certificates"}, True),
-        ({}, {"quorum": False}, {"ceph", "ha", "certificates"}, False),
+        ({}, {"quorum": True}, {"ceph", "ha", "certificates", "volumes"}, True),
+        ({}, {"quorum": False}, {"ceph", "ha", "certificates", "volumes"}, False),
         (ResourceError("Timed out."), {"quorum": True}, {"ha"}, False),
-        ({}, KeyError("nodes"), {"ceph", "certificates"}, False),
+        ({}, KeyError("nodes"), {"ceph", "certificates", "volumes"}, False),
     ],
 )
 def test_the_status_has_what_a_node_can_tell(monkeypatch, storage, ha, parts, complete) -> None:

@@ -300,8 +300,9 @@ def test_a_node_without_a_monitor_uses_the_key_of_the_guests(pooled: World) -> N
     pooled.add_node("node4")
     pooled.available()
     both(disk("fast"), put("hosts", "web1", "vm_prefer", ["node4"]))(pooled)
-    (step,) = steps.Steps(pooled.plan(), 30, False, lambda seeds: seeds).of(steps.LOCAL_DISKS, "node4")
-    assert step["params"]["client"] == "client.libvirt"
+    made = steps.Steps(pooled.plan(), 30, False, lambda seeds: seeds).of(steps.LOCAL_DISKS, "node4")
+    clients = {step["module"]: step["params"]["client"] for step in made}
+    assert clients == {"vm_identity": "client.libvirt", "rbd_image": "client.libvirt"}
 
 
 def test_only_its_node_removes_a_local_disk(pooled: World) -> None:
@@ -317,7 +318,7 @@ def test_a_disk_that_leaves_a_local_pool_is_moved_by_its_node_and_frees_its_vm(p
     both(disk("nas"), volume("node2"), runs("node2"))(pooled)
     plan = pooled.plan()
     made = steps.Steps(plan, 30, False, lambda seeds: []).of(steps.LOCAL_DISKS, "node2")
-    assert made[0]["module"] == "vm_disk"
+    assert [step["module"] for step in made][:2] == ["vm_identity", "vm_disk"]
     assert ("disks_on" in spec(plan), spec(plan)["nodes"]) == (False, None)
 
 
