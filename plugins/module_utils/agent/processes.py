@@ -13,6 +13,9 @@ from pathlib import Path
 from ansible_collections.cairn.hci.plugins.module_utils.agent.ceph_disks import DRIVER
 
 PROC = Path("/proc")
+# Where libvirt has the status of each guest, and the definitions of those that belong to this node.
+STATUS = Path("/run/libvirt/qemu")
+DEFINITIONS = Path("/etc/libvirt/qemu")
 # Only a node with pools outside Ceph has this file.
 POOLS = Path("/etc/cairn/pools.json")
 # How the path of each volume outside Ceph begins; see pools/places.py.
@@ -27,6 +30,17 @@ def content(path: Path) -> bytes:
         return path.read_bytes()
     except OSError:
         return b""
+
+
+def halted(status: Path) -> int | None:
+    """The process of a guest that QEMU itself has paused, as after an internal error, by libvirt's `status` file."""
+    found = re.search(rb"<domstatus state='paused' reason='unknown' pid='(\d+)'", content(status))
+    return int(found[1]) if found else None
+
+
+def halted_bound_vms() -> list[str]:
+    """Those of these guests that are defined on this node. Pacemaker's are not, and have their monitor."""
+    return sorted(one.stem for one in STATUS.glob("*.xml") if (DEFINITIONS / one.name).exists() and halted(one))
 
 
 def has_volumes(command: bytes) -> bool:

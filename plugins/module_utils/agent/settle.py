@@ -3,6 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Finish or undo the work on VMs that was interrupted. cairn-settle.timer runs this on every node.
 
+It also restarts the VMs of this node that QEMU has stopped with an internal error.
 With --forget, it drops the notes of a VM instead, and changes nothing else: for work that can never be settled.
 """
 
@@ -14,6 +15,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import replace
 from importlib import import_module
 
+from ansible_collections.cairn.hci.plugins.module_utils.agent.processes import halted_bound_vms
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.operations import work
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import (
@@ -31,6 +33,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open
 BY = "cairn-settle"
 # What has the code of the jobs. Nearly every run finds no note, and so needn't import that.
 SETTLERS = "ansible_collections.cairn.hci.plugins.module_utils.agent.settlers"
+REVIVAL = "ansible_collections.cairn.hci.plugins.module_utils.agent.revival"
 # The claim for settling a job, unless it is that of a change.
 CLAIMS: dict[str, Operation] = {
     work.Job.SNAPSHOT: Operation.SNAPSHOT,
@@ -96,8 +99,12 @@ def main() -> object:
     vm = parser.parse_args().forget
     try:
         with open_store() as store:
-            if store:
-                settle_all(store) if vm is None else forget(store, vm)
+            if store and vm is not None:
+                forget(store, vm)
+            elif store:
+                settle_all(store)
+                if names := halted_bound_vms():
+                    import_module(REVIVAL).revive_all(names, BY)
     except ResourceError as error:
         # The status names a silent store, and the timer comes again.
         return None if isinstance(error, StoreSilent) and vm is None else str(error)

@@ -13,6 +13,7 @@ from contextlib import suppress
 from pathlib import Path
 from xml.etree import ElementTree as ET
 
+from ansible_collections.cairn.hci.plugins.module_utils.agent.processes import halted
 from ansible_collections.cairn.hci.plugins.module_utils.agent.systemd import notify
 from ansible_collections.cairn.hci.plugins.module_utils.agent.vm import revive, wake
 from ansible_collections.cairn.hci.plugins.module_utils.basics import libvirt, say
@@ -73,8 +74,8 @@ def watch(name: str) -> None:
     notify("READY=1")
     # Readable when the process ends (pidfd_open(2)), even if libvirt restarts in the meantime.
     while not select.select([handle], [], [], MONITOR_SECONDS)[0]:
-        with suppress(OSError):
-            if b"<domstatus state='paused' reason='unknown'" in (PROCESSES / f"{name}.xml").read_bytes():
+        if halted(PROCESSES / f"{name}.xml"):
+            with suppress(OSError):
                 revive(name, process)
     os.close(handle)
     say(f"{name} has ended")

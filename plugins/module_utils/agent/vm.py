@@ -64,6 +64,8 @@ BEFORE_REASON = re.compile(r"^.*?\b(?:qemu-system-\w+|kvm): (?:-(?P<option>[\w-]
 RECORDS = "cairn.records"
 # In the metadata of a guest whose disk is being switched (libvirt/arrival.py).
 SWITCHING = "urn:cairn:switching"
+# In that of a guest that somebody wants paused (libvirt/power.py).
+ON_REQUEST = "urn:cairn:paused"
 T = TypeVar("T")
 
 
@@ -388,12 +390,17 @@ def resume(name: str, pid: int) -> int:
     return try_with(name, go_on)
 
 
+def is_held(domain: libvirt.virDomain) -> bool:
+    """Whether a person, a migration or a disk move wants a guest paused. It may have been paused already."""
+    return is_copy(domain) or any(mark in domain.XMLDesc() for mark in (SWITCHING, ON_REQUEST))
+
+
 def revive(name: str, pid: int) -> int:
     """Resume a guest that QEMU has paused without saying why. If only a restart helps, end it and fail."""
     refusals: list[str] = []
 
     def go_on(domain: libvirt.virDomain) -> None:
-        if domain.state() == [libvirt.VIR_DOMAIN_PAUSED, libvirt.VIR_DOMAIN_PAUSED_UNKNOWN] and not is_copy(domain):
+        if domain.state() == [libvirt.VIR_DOMAIN_PAUSED, libvirt.VIR_DOMAIN_PAUSED_UNKNOWN] and not is_held(domain):
             try:
                 domain.resume()
             except libvirt.libvirtError as error:

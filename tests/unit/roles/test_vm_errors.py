@@ -5,7 +5,12 @@ from __future__ import annotations
 import subprocess
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.agent import storage_vm, vm
+from ansible_collections.cairn.hci.plugins.module_utils.agent import processes, revival, settle, storage_vm, vm
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import arrival, power
+from ansible_collections.cairn.hci.plugins.module_utils.node.members import Members
+from ansible_collections.cairn.hci.plugins.module_utils.operations import claims, work
+
+from tests.unit.store import Cluster, MemoryStore
 
 libvirt = pytest.importorskip("libvirt")
 
@@ -64,6 +69,58 @@ def test_a_storage_vm_with_an_internal_error_is_ended_so_that_systemd_starts_it(
     monkeypatch.setattr(storage_vm, "notify", lambda _text: None)
     storage_vm.watch("web1")
     assert guest[1].wait(5) == -9
+
+
+@pytest.fixture
+def bound(guest, monkeypatch, tmp_path):
+    """The cluster of a node on which web1 is defined, and has an internal error."""
+    domain, process = guest
+    domain.connect().defineXML(domain.XMLDesc())
+    refuse(monkeypatch, REFUSAL)
+    for folder in ("STATUS", "DEFINITIONS"):
+        (tmp_path / folder).mkdir()
+        monkeypatch.setattr(processes, folder, tmp_path / folder)
+    (processes.DEFINITIONS / "web1.xml").write_text(XML)
+    (processes.STATUS / "web1.xml").write_text(f"<domstatus state='paused' reason='unknown' pid='{process.pid}'>")
+    monkeypatch.setattr(revival, "members", lambda: Members(["node1"], [], {}))
+    for module in (revival, settle):
+        monkeypatch.setattr(module, "TIMER_SECONDS", 0)
+    monkeypatch.setattr("sys.argv", ["cairn-settle"])
+    cluster = Cluster(monkeypatch)
+    cluster.store = MemoryStore()
+    monkeypatch.setattr(settle, "open_store", claims.open_store)
+    return cluster
+
+
+def test_the_timer_restarts_a_vm_of_one_node_under_its_claim(guest, bound, monkeypatch):
+    create, claimed = libvirt.virDomain.createWithFlags, []
+    monkeypatch.setattr(
+        libvirt.virDomain, "createWithFlags", lambda *given: (claimed.extend(claims.held("web1")), create(*given))
+    )
+    assert settle.main() is None
+    assert (guest[1].wait(5), guest[0].state()[0]) == (-9, libvirt.VIR_DOMAIN_RUNNING)
+    assert [one.entry.vms for one in claimed] == [{"web1": "start"}]
+
+
+@pytest.mark.parametrize(
+    "why", ["pacemaker", "storage", "virsh", "task", "work", power.ON_REQUEST, arrival.NAMESPACE, arrival.SWITCHING]
+)
+def test_the_timer_leaves_a_guest_that_is_somebody_else_s(guest, bound, monkeypatch, why):
+    domain, process = guest
+    if why == "pacemaker":
+        (processes.DEFINITIONS / "web1.xml").unlink()
+    elif why == "storage":
+        monkeypatch.setattr(revival, "members", lambda: Members(["node1"], [], {"web1": "node1"}))
+    elif why == "virsh":
+        (processes.STATUS / "web1.xml").write_text(f"<domstatus state='paused' reason='user' pid='{process.pid}'>")
+    elif why == "task":
+        bound.other("first", {"web1": "disk move"})
+    elif why == "work":
+        work.begin(bound.store, work.Note("web1", work.Job.ROLLBACK, work.Hold.UNTIL_REPEATED))
+    else:
+        domain.setMetadata(libvirt.VIR_DOMAIN_METADATA_ELEMENT, "<mark/>", "cairn", why, libvirt.VIR_DOMAIN_AFFECT_LIVE)
+    assert settle.main() is None
+    assert (process.poll(), domain.state()[0]) == (None, libvirt.VIR_DOMAIN_PAUSED)
 
 
 @pytest.mark.parametrize(
