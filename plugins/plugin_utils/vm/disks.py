@@ -159,10 +159,14 @@ def lost_volumes(vm: str, inventory: Inventory) -> list[str]:
 
 def _is_restored(vm: Machine, inventory: Inventory) -> bool:
     """Whether a VM without disks is to come from a backup. Another VM's only says how it once began."""
-    source = or_none(origin, vm) if vm_disks(vm, inventory) else None
+    source = or_none(origin, vm) if _awaits_copy(vm, inventory) else None
     if source is None or source.kind != BACKUP:
         return False
-    return source.vm == vm.name or (inventory.restoring and source.point is not None)
+    if inventory.restoring:
+        return source.vm == vm.name or source.point is not None
+    # What is left is newer than the backup, and only replaced on request.
+    needed = {*(disk["name"] for disk in vm_disks(vm, inventory)), *guest.state_names(vm)}
+    return source.vm == vm.name and needed.isdisjoint(inventory.once(past.stored).get(vm.name, ()))
 
 
 def _is_given_up(vm: str, name: str, inventory: Inventory) -> bool:
@@ -236,10 +240,17 @@ def disk_pools(vm: Machine, disk: Object, inventory: Inventory) -> set[str]:
     return {pool for pool in inventory.image_pools if f"{pool}/{vm.name}.{disk['name']}" in there}
 
 
-def is_copied(vm: Machine, inventory: Inventory) -> bool:
-    """Whether the disks of a VM will come from another VM or a backup: its first disk, made last, isn't there."""
+def _awaits_copy(vm: Machine, inventory: Inventory) -> bool:
+    """Whether a VM has vm_from and lacks its first disk, which is made last. Nobody has asked for an empty one."""
     disks = vm_disks(vm, inventory)
-    return bool(vm.get("vm_from") and disks) and not disk_exists(vm, disks[0], inventory)
+    if not (vm.get("vm_from") and disks) or f"{vm.name}.{disks[0]['name']}" in inventory.empty_disks:
+        return False
+    return not disk_pools(vm, disks[0], inventory)
+
+
+def is_copied(vm: Machine, inventory: Inventory) -> bool:
+    """Whether the disks of a VM will come from another VM or a backup."""
+    return _awaits_copy(vm, inventory) and not why_left_alone(vm.name, inventory)
 
 
 def needed_images(vm: Machine, inventory: Inventory) -> list[str]:

@@ -217,6 +217,25 @@ def test_only_its_own_backup_replaces_lost_disks(pooled, source, is_restored):
     assert (bool(plan["restores"]), plan["clones"], not plan["out_of_reach"]) == (is_restored, [], is_restored)
 
 
+@pytest.mark.parametrize(
+    ("firmware", "lost", "is_restored"),
+    [("bios", "disk0", False), ("bios", "disk0 disk1", True), ("uefi", "disk0 disk1", False)],
+)
+def test_a_backup_does_not_replace_a_part_of_a_vm(pooled, firmware, lost, is_restored):
+    pooled.hosts["db1"]["vm_firmware"] = firmware
+    apply(pooled, "20 50")
+    for name in lost.split():
+        lose(pooled, f"db1.{name}")
+    pooled.nodes |= {"backup_repository": "rest:https://backup.example.com/", "backup_password": "Long-enough-1"}
+    pooled.hosts["db1"]["vm_from"] = "backup"
+    plan = pooled.plan()
+    assert (bool(plan["restores"]), plan["vms"]["db1"]["lost"]) == (is_restored, [] if is_restored else lost.split())
+    assert plan["out_of_reach"] == ([] if is_restored else ["db1"])
+    plan, _problems = judged(pooled, empty_disks=frozenset(["db1.disk0"]))
+    assert (plan["restores"], plan["vms"]["db1"]["lost"]) == ([], lost.split()[1:])
+    assert ("clone_of" in made(plan).get("db1.disk0", {})) == (lost == "disk0")
+
+
 def test_the_record_tells_what_a_vm_had_whose_definition_is_lost_with_its_node(pooled):
     pooled.hosts["db1"]["vm_ha"] = False
     apply(pooled, "20@fast 50")
