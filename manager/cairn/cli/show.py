@@ -156,7 +156,8 @@ def state(found: State) -> Group:
         "Backups": _backups(found.vms),
         "Health": f"{found.health} %",
     }
-    sentence = problems(found.problems) if found.problems else Text("Everything runs.")
+    fine = "Everything runs." if running == len(found.vms) else "Not all VMs run; see 'cairn vm list'."
+    sentence = problems(found.problems) if found.problems else Text(fine)
     parts = [sentence, Text(), table("", [fact for fact in facts.items() if fact[1]])]
     parts += [Text(), nodes(found.nodes)] if found.nodes else []
     parts += [Text(), _other_pools(found.other_pools)] if found.other_pools else []

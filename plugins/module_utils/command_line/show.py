@@ -259,9 +259,9 @@ def status(_given: Namespace) -> Answer:
     problems += [one.text for one in work_problems(picture.answers.get("Work", [])) if one.fails]
     pools = seen_pools({os.uname().nodename: picture.answers.get("Pools", {})})
     problems += [one.text for one in pool_problems(pools)]
-    running = sum(one["state"] in ("running", "paused", "migrating") for one in vms)
+    running = sum(one["state"] in ("running", "migrating") for one in vms)
     parts = [
-        problems or ["Everything runs."],
+        problems or ["Everything runs." if running == len(vms) else "Not all VMs run; see 'cairn vm list'."],
         [f"VMs      {running} of {len(vms)} run", f"Storage  {storage['health']}"],
         node_lines(nodes),
         table("Pool,Kind,Node,Size,Free", map(pool_cells, pools)) if pools else [],

@@ -9,8 +9,11 @@ from dataclasses import replace
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import ON_REQUEST
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
+from ansible_collections.cairn.hci.plugins.module_utils.operations.work import Hold, Job, Note
+from cairn.cli import show
 from cairn.models import VmState
 from cairn.server import background
+from cairn.server.cluster.picture import problems
 from cairn.server.cluster.picture.problems import outdated
 
 from .conftest import RECORDING
@@ -61,11 +64,45 @@ def test_a_pause_that_is_meant_is_no_problem(healthy, why):
     assert (db1(healthy).state, keys(healthy)) == (VmState.PAUSED, [])
 
 
-def test_a_start_that_has_failed_does_not_run(healthy):
+@pytest.mark.parametrize("is_off", [False, True])
+def test_only_the_interrupted_work_of_a_vm_is_named(healthy, is_off):
+    for at in (0, 30):
+        report(healthy, at, PAUSED)
+    if is_off:
+        fail_to_start(healthy)
+    usual = keys(healthy)
+    healthy.know(interrupted=[Note("db1", Job.SNAPSHOT, Hold.NOTHING).shown()])
+    assert keys(healthy) == usual != []
+    healthy.know(interrupted=[Note("db1", Job.MOVE, Hold.START).shown()])
+    assert keys(healthy) == ["interrupted:db1"]
+
+
+@pytest.mark.parametrize("power", ["running", "stopped"])
+@pytest.mark.parametrize("lost", ["disk0", "tpm"])
+def test_a_lost_volume_is_named_once_the_listing_is_current(healthy, monkeypatch, power, lost):
+    known, old = healthy.known, healthy.known.registry["db1"]
+    stored = {"vms/db1.tpm", *(f"vms/{vm}.{name}" for vm in known.vms for name in ("disk0", "disk1", "seed"))}
+    healthy.know(
+        vms={**known.vms, "db1": known.vms["db1"] | {"vm_power": power}},
+        registry={**known.registry, "db1": replace(old, options={**old.options, "tpm": True})},
+        saved=known.saved.learn({"disks": stored - {f"vms/db1.{lost}"}}),
+    )
+    assert keys(healthy) == []
+    monkeypatch.setattr(problems, "LISTED_SECONDS", 0)
+    assert [one.partition(";")[0] for one in healthy.sentences] == [f"db1 has lost {lost}"]
+    healthy.know(claims=[Entry("1", {"db1": "restore"}, "", "node1", 1, 0.0)])
+    assert keys(healthy) == []
+
+
+def fail_to_start(healthy):
     status = healthy.pacemaker
     resources = status.resources | {"vm-db1": status.resources["vm-db1"] | {"failed": True}}
     healthy.know(pacemaker=replace(status, resources=resources, failures={"vm-db1": "start on node2: no image"}))
     healthy.watch.hear("node2", {"at": 5000, "domains": {}})
+
+
+def test_a_start_that_has_failed_does_not_run(healthy):
+    fail_to_start(healthy)
     assert db1(healthy).state == VmState.FAILED
     assert healthy.sentences == ["db1 is off, but should run: start on node2: no image."]
 
@@ -111,3 +148,9 @@ def test_the_managers_own_work_begins_again(monkeypatch, caplog):
     asyncio.run(run())
     assert len(attempts) == 2
     assert "KeyError: 'odd'" in caplog.text
+
+
+def test_the_status_only_says_that_everything_runs_if_it_does(healthy):
+    assert str(show.state(healthy.state).renderables[0]) == "Everything runs."
+    report(healthy, 0, PAUSED)
+    assert str(show.state(healthy.state).renderables[0]).startswith("Not all VMs run")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
@@ -36,6 +37,7 @@ class Definition:
     vcpus: int
     taps: Mapping[str, str]  # MAC address -> interface of the node
     paused_on_request: bool = False
+    heard: float = field(default_factory=time.monotonic)
 
     @classmethod
     def parse(cls, text: str) -> Definition:

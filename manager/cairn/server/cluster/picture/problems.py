@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import chain
 
@@ -9,12 +10,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.health import ceph, etcd
 from ansible_collections.cairn.hci.plugins.module_utils.health.backups import backup_faults
 from ansible_collections.cairn.hci.plugins.module_utils.health.codes import problem
 from ansible_collections.cairn.hci.plugins.module_utils.health.work import work_problems
+from ansible_collections.cairn.hci.plugins.module_utils.operations.work import Hold
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves, sleep
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import BMC
 from ansible_collections.cairn.hci.plugins.module_utils.problem import ERROR, PAST, WARNING
 from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem as Found
 
-from cairn.models import Level, Loss, NodeState, Problem, State, VmState
+from cairn.models import Level, Loss, NodeState, Problem, State, Vm, VmState
 from cairn.server.cluster.news.domains import Definition
 from cairn.server.cluster.news.known import Known
 from cairn.words import are, count
@@ -22,6 +24,8 @@ from cairn.words import are, count
 AWAY = (NodeState.LOST, NodeState.SILENT, NodeState.DRAINED, NodeState.ASLEEP)
 # Seconds for which two nodes must both go on saying that they run a VM.
 OVERLAP = 10
+# After so long, the nodes have listed a new volume (module_utils/watch/pools.py).
+LISTED_SECONDS = 180
 # What the readers on a node report, unless their names say it.
 SUBJECTS = {
     "ceph": "Ceph",
@@ -123,19 +127,24 @@ def _storage(known: Known, state: State) -> Iterator[Found]:
 def _vms(known: Known, state: State) -> Iterator[Found]:
     """Yield what is wrong with VMs."""
     failures, left_paused = known.pacemaker.failures if known.pacemaker else {}, _left_paused(known, state)
+    unsettled = {note["vm"] for note in known.interrupted if note["hold"] != Hold.NOTHING}
     for vm in state.vms:
         settings = known.vms.get(vm.name, {})
-        wanted = vm.declared and settings.get("vm_power") != "stopped" and settings.get("vm_state") != "absent"
-        wanted = wanted and not vm.elsewhere
+        ours = vm.declared and settings.get("vm_state") != "absent" and not vm.elsewhere
+        wanted = ours and settings.get("vm_power") != "stopped"
+        is_down = wanted and vm.state in (VmState.FAILED, VmState.STOPPED)
         there = vm.available or any(vm.name in machine.domains for machine in known.machines.values())
         domain = known.machines[vm.node].domains.get(vm.name) if vm.node in known.machines else None
-        definition = known.registry.get(vm.name) or (domain.definition if domain else None)
+        definition = known.registry.get(vm.name) or ((domain.stored or domain.definition) if domain else None)
         uuid = definition.options["uuid"] if definition else ""
         disk_fails = domain and domain.disk_fails and vm.state != VmState.FAILED
         faults = {"disk_fails": disk_fails, "stands_still": domain and domain.stands_still}
         if own := list(vms.domain_problems({"name": vm.name, "uuid": uuid, **faults})):
             yield from own
-        elif vm.state in (VmState.FAILED, VmState.STOPPED) and wanted and (lost := _lost(known, state, definition)):
+        elif vm.name in unsettled:
+            # Its interrupted work is the reason, and is named with the right remedy.
+            continue
+        elif ours and (lost := _lost(known, state, vm.name, definition)) and (is_down or _is_listed(known, vm)):
             yield from vms.lost_problems(vm.name, lost)
         elif vm.state == VmState.FAILED:
             yield pacemaker.not_started(vm.name, "Stopped", failures)
@@ -147,15 +156,25 @@ def _vms(known: Known, state: State) -> Iterator[Found]:
             yield vms.undeclared(vm.name)
 
 
-def _lost(known: Known, state: State, definition: Definition | None) -> list[str]:
-    """Return the volumes that a VM needs and no pool has. Those of a VM that runs may be newer than the listing."""
+def _lost(known: Known, state: State, name: str, definition: Definition | None) -> list[str]:
+    """Return the volumes that a VM needs and no pool lists."""
     if definition is None or known.saved.stored_names is None or not state.storage.answers:
         return []
     options, is_whole = definition.options, all(machine.answers for machine in known.machines.values())
     needed = [f"{one['pool']}/{one['image']}" for one in (*options["disks"], options["nvram"]) if "image" in one]
+    # It is in the store, whatever its pool is called. The node of a bound VM has the TPM itself.
+    needed += [f"/{name}.tpm"] if options["tpm"] and name in known.registry else []
     others = {pool for node in known.nodes.values() for pool in node.get("storage_pools") or ()}
     heard = {pool.name for pool in state.other_pools} - {pool.name for pool in state.other_pools if pool.errors}
     return vms.missing_volumes(needed, known.saved.stored_names, others - heard if is_whole else others)
+
+
+def _is_listed(known: Known, vm: Vm) -> bool:
+    """Whether the listings must have all volumes of a VM: no task has it, and it has not changed or moved lately."""
+    domain = known.machines[vm.node].domains.get(vm.name) if vm.node in known.machines else None
+    found = (known.registry.get(vm.name), domain.definition if domain else None, domain.stored if domain else None)
+    is_new = any(one and time.monotonic() - one.heard < LISTED_SECONDS for one in found)
+    return not is_new and not any(vm.name in claim.vms for claim in known.claims)
 
 
 def _left_paused(known: Known, state: State) -> set[str]:

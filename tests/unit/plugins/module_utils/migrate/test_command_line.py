@@ -95,7 +95,7 @@ def test_the_status_and_the_tasks_say_what_waits(cairn, living):
     living.mover.transfers["a"].waits = "the snapshot of a"
     living.step()
     status, shown, _errors = cairn("status")
-    assert (status, shown.splitlines()[:3]) == (0, ["Everything runs.", "", "VMs      3 of 4 run"])
+    assert (status, shown.splitlines()[:3]) == (0, ["Not all VMs run; see 'cairn vm list'.", "", "VMs      3 of 4 run"])
     assert "a: migrating from node1 to node2, waits for the snapshot of a" in shown
     assert re.search(r"a +snapshot +alice +node9 .* running\na +migration .* waits for the snapshot", cairn("tasks")[1])
     assert cairn("tasks --vm b")[1] == "There is none.\n"
@@ -309,3 +309,15 @@ def test_its_launcher_needs_nothing_but_python(tmp_path):
         [sys.executable, "-BIS", "-c", script], capture_output=True, text=True, check=False, cwd=tmp_path
     )
     assert (done.returncode, "cairn node drain node2" in done.stdout) == (0, True), done.stderr
+
+
+@pytest.mark.parametrize(("state", "is_said"), [("running", True), ("paused", False), ("stopped", False)])
+def test_the_status_only_says_that_everything_runs_if_it_does(cairn, monkeypatch, state, is_said):
+    usual = show.domains_of
+    monkeypatch.setattr(
+        show,
+        "domains_of",
+        lambda node: [one | {"state": state} if one["name"] == "pinned" else one for one in usual(node)],
+    )
+    shown = cairn("status")[1]
+    assert ("Everything runs." in shown, "4 of 4 run" in shown) == (is_said, is_said)
