@@ -23,7 +23,7 @@ from .parts import DemoCluster
 STEPS = ["Read the nodes' facts", "Check the inventory", "Create and change the VMs", "Check the cluster"]
 WORKING_STEP = STEPS[2]
 # Of a move between clusters. A ticket is the name of its stage.
-NEXT_STAGE = {"": "offered", "offered": "arriving", "arriving": "given", "given": "arrived", "arrived": "left"}
+NEXT_STAGE = {"offered": "arriving", "arriving": "given", "given": "arrived", "arrived": "left"}
 
 
 class DemoPast(Past):
@@ -115,7 +115,7 @@ class DemoRuns(Runs):
         step.notes = [one.text for one in step.effects] if self.catalogue.verb(run.verb).changes else ["Ceph is well."]
         progress.table = "" if run.check else self.nodes.perform(run)
         if run.verb in ("send", "receive"):
-            stage = NEXT_STAGE[run.answers.get("ticket", "")]
+            stage = NEXT_STAGE.get(run.answers.get("ticket", ""), "offered")
             progress.handover = Handover(
                 vm=run.answers.get("vm", ""), stage=stage, ticket=stage if stage != "left" else ""
             )

@@ -112,13 +112,13 @@ def _heading(view: View, verb: Verb, given: dict[str, Any]) -> dict[str, str]:
     with suppress(Refused):
         off = view.parts.cluster.without(given["node"]).off if leaves else []
     warning = f"Without {given['node']}, the other nodes have no place for {names(off)}." if off else ""
-    return {"title": title, "vm": about[0] if about else "", "warning": warning}
+    return {"title": title, "shown_vm": about[0] if about else "", "warning": warning}
 
 
 def _typed(view: View, verb: Verb, given: dict[str, str], shown_vm: str) -> Response:
     """Say at each field what is wrong with it; one that is still empty isn't. Another VM has other snapshots."""
     heading = _heading(view, verb, given)
-    stale = [one for one in verb.questions if one.type in ("snapshot", "point") and heading["vm"] != shown_vm]
+    stale = [one for one in verb.questions if one.type in ("snapshot", "point") and heading["shown_vm"] != shown_vm]
     given = given | {one.name: "" for one in stale}
     problems: list[Problem] = []
     try:
@@ -126,7 +126,7 @@ def _typed(view: View, verb: Verb, given: dict[str, str], shown_vm: str) -> Resp
     except Refused as error:
         problems = view.refusal(error)
     at = {name: [one.text for one in problems if one.field == name and text.strip()] for name, text in given.items()}
-    renewed = [question_field(view, one, heading["vm"]) for one in stale]
+    renewed = [question_field(view, one, heading["shown_vm"]) for one in stale]
     return view.page("verb_typed.html", at_fields=at, checked={}, renewed=renewed, **heading)
 
 
