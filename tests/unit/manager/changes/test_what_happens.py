@@ -206,7 +206,7 @@ def test_that_test_can_fail(simulation, monkeypatch, name):
     for mutation in MUTATIONS[name]:
         monkeypatch.setattr(*mutation)
     with pytest.raises(AssertionError, match=r"not predicted|never carried out"):
-        Day(simulation, 1).live(100)
+        Day(simulation, 10).live(50)
 
 
 def grown(size):
