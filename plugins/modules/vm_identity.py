@@ -22,7 +22,7 @@ options:
   state: &state
     description:
       - V(present) keeps the identity. A VM without one gets the one that its disks have, or else a new one.
-      - V(new) is for a VM that is about to be created. It gets a new identity each time.
+      - V(new) is for a VM that is about to be created. It gets a new identity each time, until it has a disk.
       - V(absent) is for a VM that has been removed. Its disks keep the identity, and its name is free.
     type: str
     choices: [present, new, absent]

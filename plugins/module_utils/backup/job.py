@@ -35,6 +35,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import 
 from ansible_collections.cairn.hci.plugins.module_utils.operations.records import Record
 from ansible_collections.cairn.hci.plugins.module_utils.pools import chunks
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import BACKUP, BACKUP_NAME
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Elsewhere
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.passports import Passports
@@ -60,6 +61,9 @@ def settle(finder: VmFinder, note: work.Note) -> None:
             release_now(vm)
             with explained(f"domain {vm.name}"):
                 end_backup(vm.domain)
+        # Another node would find no snapshot.
+        if not (finder.is_here(vm) if vm else note.node == finder.own):
+            raise Elsewhere(f"This node lacks the disks to settle {note.title}.")
         remove_snapshots(finder.storage, note.vm, [note.subject], finder)
 
 

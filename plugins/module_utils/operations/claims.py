@@ -264,11 +264,11 @@ class Claim:
     def await_settled(self, seconds: float, waiting: Callable[[str], None]) -> bool:
         """Return True if no interrupted work is in the way. Otherwise, give the VMs up until it is settled.
 
-        Raise Unfinished if that takes a person, or more than `seconds`.
+        Raise Unfinished if that takes a person or more than `seconds`, or has failed before this began to wait.
         """
         deadline, had = time.monotonic() + min(seconds, SETTLE_SECONDS), True
         while note := work.obstacle(self.store, self.entry.vms):
-            if note.needs_person or note.problem or time.monotonic() >= deadline:
+            if note.needs_person or (had and note.problem) or time.monotonic() >= deadline:
                 raise Unfinished(note)
             if had:
                 self.release()

@@ -115,7 +115,7 @@ class Note:
             return f"{what}, so its disks don't belong together and it can't start; repeat the {self.job}."
         if self.problem:
             return f"{what}, and can't be finished or undone yet: {self.problem}"
-        return f"{what}; cairn-settle.timer finishes or undoes it within a minute."
+        return f"{what}; cairn-settle.timer finishes or undoes it within a minute, or when {self.node} is back."
 
 
 def notes_in(vm: str, record: records.Record) -> list[Note]:

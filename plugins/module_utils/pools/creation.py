@@ -9,7 +9,7 @@ Private to the collection. Programs on the nodes use it without Ansible.
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from contextlib import contextmanager, nullcontext
 from functools import partial
 
@@ -20,10 +20,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Sto
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
 
 
-def require_node(storage: Storage, note: work.Note, paths: Iterable[str]) -> None:
-    """Raise Elsewhere if only the node that has begun the work can see these volumes."""
-    if note.node != os.uname().nodename and not all(storage.can(split(path)[0]).shared for path in paths):
-        raise Elsewhere(f"Only {note.node} can settle {note.title}.")
+def require_node(storage: Storage, note: work.Note, paths: Collection[str]) -> None:
+    """Raise Elsewhere unless this node sees the same volumes as the one that has begun the work."""
+    is_same = all(storage.can(split(path)[0]).shared for path in paths) and not storage.lacks(paths)
+    if note.node != os.uname().nodename and not is_same:
+        raise Elsewhere(f"This node lacks the disks to settle {note.title}.")
 
 
 def discard(storage: Storage, path: str) -> None:

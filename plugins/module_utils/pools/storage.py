@@ -207,6 +207,11 @@ class Storage:
         """Return what a pool can do."""
         return self.capabilities.get(pool, CAPABILITIES[CEPH])
 
+    def lacks(self, paths: Iterable[str]) -> bool:
+        """Whether one of these volumes is in a pool that only other nodes have. Here, it would seem not to exist."""
+        others = self.capabilities.keys() - {*self.declared, *self._stored}
+        return any(split(path)[0] in others for path in paths)
+
     def homes(self) -> Iterator[tuple[str, dict[str, str]]]:
         """Yield the pools that may have volumes of VMs, with the ID of each volume by name.
 

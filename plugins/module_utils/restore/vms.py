@@ -9,6 +9,7 @@ Private to the collection.
 from __future__ import annotations
 
 from collections.abc import Collection
+from dataclasses import replace
 from datetime import UTC, datetime
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup import owners
@@ -38,6 +39,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.restore.copied import co
 from ansible_collections.cairn.hci.plugins.module_utils.restore.points import find
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.passports import Passports
+from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import find_image
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rollback import rename_image
 from ansible_collections.cairn.hci.plugins.module_utils.trash.contents import vm_of
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
@@ -156,7 +158,10 @@ class RestoredVms(ClaimsChanged, StorageResource):
         with VmFinder(self.storage, self.home, read_settings().nodes) as finder:
             vms = list(finder.find(names).values())
             for vm in vms:
-                finder.require_here(vm)
+                # A lost local disk belongs on the node that has the others.
+                left = tuple(path for path in vm.images if find_image(self.storage, path))
+                has_one = not all(self.storage.can(split(path)[0]).shared for path in left)
+                finder.require_here(replace(vm, images=left) if has_one else vm)
         return [path for vm in vms for path in vm.images if split(path)[0] in self.storage.capabilities]
 
     def normalise(self, wanted: Object, current: Object | None) -> Object:

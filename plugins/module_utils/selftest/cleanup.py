@@ -12,6 +12,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
+from ansible_collections.cairn.hci.plugins.module_utils.operations import identities
+from ansible_collections.cairn.hci.plugins.module_utils.operations.records import Record
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch
@@ -21,6 +23,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.selftest.failover import
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import Guests
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import WARNING, from_error, held, record
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.store import remove_image
+from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
 from ansible_collections.cairn.hci.plugins.module_utils.tiny import mark
 
 AGAIN = "Fix that, and run playbooks/selftest.yml -e only=cleanup."
@@ -69,6 +72,11 @@ def remove_images(guests: Guests, runs: Collection[str]) -> list[str]:
     return names
 
 
+def remove_records(store: Store, runs: Collection[str]) -> None:
+    """Free the names of the guests of runs. A backup and a restore have given them identities."""
+    identities.renew(store, {name: Record() for name in identities.known(store) if mark.owner_of(name)[0] in runs})
+
+
 def clean_up(guests: Guests, subject: str = "") -> Iterator[Object]:
     """Yield what was removed, or what is left and why. With a `subject`, nothing is yielded if there was nothing."""
     if guests.plan["ha"]:
@@ -77,6 +85,7 @@ def clean_up(guests: Guests, subject: str = "") -> Iterator[Object]:
     runs, guests.plan["backups"] = journal.read_runs(store), False
     try:
         gone, images = remove_guests(guests), remove_images(guests, runs)
+        remove_records(store, runs)
         # Those with backups stay in the journal until `remove_backups`.
         for run in [run for run, left in runs.items() if not left["backups"]]:
             journal.forget_run(store, run)

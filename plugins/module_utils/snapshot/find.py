@@ -191,9 +191,9 @@ class VmFinder:
         return found
 
     def is_here(self, vm: FoundVm) -> bool:
-        """Whether this node has the local disks of a VM. A migration or an outage may have left old copies."""
+        """Whether this node has all disks of a VM. A migration or an outage may have left old copies of local ones."""
         local = [path for path in vm.images if not self.storage.can(split(path)[0]).shared]
-        if local and vm.node not in (None, self.own):
+        if self.storage.lacks(vm.images) or (local and vm.node not in (None, self.own)):
             return False
         listed = [(self.storage.volumes(pool), name) for pool, name in map(split, local)]
         identities = {there.get(name) or there.get(name + HELD) for there, name in listed}
@@ -204,7 +204,7 @@ class VmFinder:
         return all(self.own in copies.current for copies in pairs if copies)
 
     def require_here(self, vm: FoundVm) -> None:
-        """Raise Elsewhere unless this node has the local disks of a VM."""
+        """Raise Elsewhere unless this node has all disks of a VM."""
         if not self.is_here(vm):
             where = vm.node if vm.node not in (None, self.own) else "the node that has it"
             raise Elsewhere(f"{vm.name} has a local disk that is not on {self.own}; run this on {where}.")

@@ -81,6 +81,8 @@ def settle(finder: VmFinder, note: work.Note) -> None:
     """Give a VM its power back whose disks are whole: nothing was done to them yet, or all."""
     params = {"uri": OWN, "nodes": sorted(finder.nodes), "storage_vms": [], "shutdown_timeout": SHUTDOWN_TIMEOUT}
     if note.details["power"] != "stopped":
+        # The note stays while Pacemaker, or the node of a bound VM, doesn't answer.
+        finder.get(note.vm)
         # A start that fails is named as such, and the note must not hold back its remedy.
         with suppress(ResourceError):
             turn(params, {note.vm: note.details["power"]}, note.since)

@@ -23,6 +23,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.pull import end_
 from ansible_collections.cairn.hci.plugins.module_utils.operations import work
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim, confirm
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.pools.creation import require_node
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import DEFINITION, RECORD, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Volume
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
@@ -134,6 +135,8 @@ def settle(finder: VmFinder, note: work.Note) -> None:
     storage = finder.storage
     if (vm := finder.find([note.vm]).get(note.vm)) is not None:
         release_now(vm)
+    else:
+        require_node(storage, note, note.details["volumes"])
     there = list_snapshots(storage, [note.vm]).get(note.vm, [])
     guest = guest_of(storage, note.vm, finder)
     if not any(one["name"] == note.subject and one["complete"] for one in there):

@@ -95,6 +95,7 @@ def settle(finder: VmFinder, note: work.Note) -> None:
     storage, old, new = finder.storage, note.details["old"], note.details["new"]
     if note.hold != work.Hold.NOTHING:
         if (is_moved := settle_guest(finder, note)) and not old.startswith("/") and keeps_snapshots(storage, old, new):
+            require_node(storage, note, [note.details["first"]])
             correct_records(storage, note.details["first"], old, new)
         note = work.advance(finder.store, note, work.Hold.NOTHING, decided=is_moved)
     require_node(storage, note, [path for path in (old, new) if not path.startswith("/")])

@@ -60,8 +60,8 @@ class Identities(ClaimsChanged, StorageResource):
         states = {wanted["name"]: wanted["state"] for _current, wanted, _changes in work}
         disks = passports.disks(states)
         gone = [name for name, state in states.items() if state == ABSENT]
-        # A disk with a passport has come out of the trash since the plan was made.
-        new = [name for name, state in states.items() if state == NEW and not passports.read(name, disks[name])]
+        # Since the plan was made, disks may have come from the trash, an import or a renaming.
+        new = [name for name, state in states.items() if state == NEW and not disks[name]]
         for name, record in identities.known(store, gone).items():
             passports.write(name, record, disks[name])
         identities.renew(store, {name: Record() for name in gone} | {name: identities.new() for name in new})

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ansible_collections.cairn.hci.plugins.module_utils.operations.records import Record
+from ansible_collections.cairn.hci.plugins.module_utils.operations.work import Job, notes_in
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, split
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import natural
@@ -20,6 +21,12 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
 def records(inventory: Inventory) -> dict[str, Record]:
     """The records of all VMs."""
     return next(filter(None, (facts.get("vm_records") for facts in answers(inventory))), {})
+
+
+def being_renamed(inventory: Inventory) -> set[str]:
+    """The old and the new names of the VMs whose volumes may have either."""
+    notes = (note for vm, record in inventory.once(records).items() for note in notes_in(vm, record))
+    return {note.vm for note in notes if note.job == Job.RENAME}
 
 
 def registered(inventory: Inventory) -> set[str]:

@@ -466,7 +466,7 @@ def nothing(*_given, **_more):
 class Os:
     path = Names(exists=lambda path: any(path == f"/proc/{one.pid}" for one in Here.world.processes))
     environ = Names(get=nothing)
-    uname = staticmethod(lambda: Names(nodename=NODE))
+    uname = staticmethod(lambda: Names(nodename=Here.world.node))
     getpid = staticmethod(lambda: Here.world.processes[-1].pid if Here.world.processes else 0)
 
 
@@ -482,7 +482,7 @@ SURROUNDINGS = {
     "Wish": Wish,
     "Note": Note,
     "write_all": lambda writes: [write() for write in writes],
-    "connect": lambda *_uri: LIBVIRT,
+    **dict.fromkeys(("connect", "connect_to"), lambda *_uri: LIBVIRT),
     "cluster_settings": lambda _pools: ("vms", [NODE]),
     "read_settings": lambda: BACKUPS,
     "Restic": Repository,
@@ -495,6 +495,10 @@ SINGLE_FILES = ("command", "pools.names", "pools.creation", "libvirt.release", "
 
 def cib():
     return ET.fromstring(Here.world.cib)
+
+
+def listed_pools():
+    return {pool: {"kind": Here.world.kind, "elsewhere": Here.world.node != NODE} for pool in Here.world.pools}
 
 
 def convert(source, target, _what):
@@ -512,7 +516,7 @@ def install(monkeypatch):
         monkeypatch.setitem(CAPABILITIES, kind, can)
         monkeypatch.setitem(storage.KINDS, kind, MemoryPool)
     replaced = {
-        storage: {"_listed": lambda: {pool: {"kind": Here.world.kind} for pool in Here.world.pools}},
+        storage: {"_listed": listed_pools},
         etcd: {"in_use": lambda: True},
         basics: {"settings": lambda: SETTINGS},
         opener: {

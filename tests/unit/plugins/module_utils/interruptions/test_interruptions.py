@@ -11,6 +11,7 @@ import inspect
 import json
 import textwrap
 from contextlib import closing
+from dataclasses import replace
 from functools import cache
 from random import Random
 
@@ -25,7 +26,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import 
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import DEFINITION, HELD, RECORD, TRASHED, UNFINISHED
 from ansible_collections.cairn.hci.plugins.module_utils.pools.places import place_of
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import PoolSilent
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import PoolSilent, VolumeBusy
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, converge
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder
@@ -180,7 +181,15 @@ def interrupted_timer():
     assert any(map(timer, range(1, 60)))
 
 
-FOLLOWERS = (start, shutdown, failover, node_shutdown, start_without_a_claim, timer, interrupted_timer, *OPERATIONS)
+def timer_of_a_witness():
+    """The claim has run out, and a node without the pools is the first to see that."""
+    Here.world.tables[claims.TABLE], Here.world.node = {}, "witness"
+    timer()
+    Here.world.node = NODE
+
+
+TIMERS = (timer, interrupted_timer, timer_of_a_witness)
+FOLLOWERS = (start, shutdown, failover, node_shutdown, start_without_a_claim, *TIMERS, *OPERATIONS)
 
 
 def run(operation, writes=float("inf")):
@@ -330,6 +339,18 @@ def test_a_failover_while_it_goes_on(operation):
         examine(world)
 
 
+@pytest.mark.parametrize("operation", OPERATIONS)
+def test_a_node_without_the_pools_leaves_their_volumes_to_others(operation):
+    before = new_world("copies", True, operation)
+    Here.world = before.copy()
+    for point in range(len(run(operation)[0].writes)):
+        world = Here.world = before.copy()
+        run(operation, point)
+        timer_of_a_witness()
+        world.require(not any(note.problem for note in work.notes(MemoryStore())), "it holds up those that wait")
+        examine(world)
+
+
 def half(operation, last_write):
     """Return a world in which an operation has ended after a write."""
     before = new_world("copies", True, operation)
@@ -363,6 +384,42 @@ def test_a_guest_goes_on_by_itself_on_the_disk_that_it_has_switched_to():
     assert volumes_in(registry.read(MemoryStore())[0]["web1"]) == volumes_in(guest.text)
 
 
+@pytest.mark.parametrize("operation", [rollback, rename])
+def test_a_vm_gets_its_power_back_when_pacemaker_answers_again(monkeypatch, operation):
+    def silent():
+        raise ResourceError("Pacemaker does not answer.")
+
+    world = half(operation, "change the CIB")
+    with monkeypatch.context() as patch:
+        patch.setattr(engines.cli, "monitor", silent)
+        timer()
+    timer()
+    assert (list(world.guests), problems()) == (["web1"], [])
+
+
+def test_who_waits_outlasts_an_attempt_that_fails(monkeypatch):
+    """Ceph counts a lost node as a user of an image for longer than its claim lasts."""
+    errors, remove = [VolumeBusy("It is in use.")], engines.MemoryPool.remove
+
+    def busy_once(pool, name):
+        if errors:
+            raise errors.pop()
+        remove(pool, name)
+
+    half(import_, "create")
+    monkeypatch.setattr(engines.MemoryPool, "remove", busy_once)
+    assert (run(import_)[1], errors) == ("", [])
+
+
+@pytest.mark.parametrize("lost", DISKS)
+def test_a_restore_replaces_a_lost_local_disk(monkeypatch, lost):
+    world = new_world("copies", False, restore)
+    for kinds in (KINDS, engines.CAPABILITIES):
+        monkeypatch.setitem(kinds, "copies", replace(engines.COPIES, shared=False))
+    world.pools["b"][f"copy.{lost}"] = world.pools["a"].pop(f"web1.{lost}")
+    assert (run(restore)[1], list(world.guests)) == ("", ["web1"])
+
+
 def test_what_can_not_be_settled_says_why_and_can_be_forgotten(monkeypatch):
     def silent(*_given):
         raise PoolSilent("a does not answer.")
@@ -378,14 +435,15 @@ def test_what_can_not_be_settled_says_why_and_can_be_forgotten(monkeypatch):
             settle.forget(MemoryStore(), "web7")
 
 
-def test_the_timer_leaves_work_alone_that_goes_on():
-    before = new_world("copies", True, move)
+@pytest.mark.parametrize("operation", [move, import_, clone])
+def test_the_timer_leaves_work_alone_that_goes_on(operation):
+    before = new_world("copies", True, operation)
     Here.world = before.copy()
-    writes = run(move)[0].writes
+    writes = run(operation)[0].writes
     for point in range(len(writes)):
         Here.world = before.copy()
         Here.world.instead = timer
-        process, error = run(move, point)
+        process, error = run(operation, point)
         assert (len(process.writes), error) == (len(writes), "")
 
 

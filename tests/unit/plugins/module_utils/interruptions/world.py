@@ -64,6 +64,8 @@ class World:
         self.processes, self.history = [], []
         # What happens instead of the end of a process.
         self.instead = None
+        # Where processes run. Only NODE has the pools.
+        self.node = NODE
 
     def copy(self):
         return pickle.loads(pickle.dumps(self))

@@ -7,15 +7,18 @@ from types import SimpleNamespace
 import libvirt
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import new_uuid
+from ansible_collections.cairn.hci.plugins.module_utils.operations import identities, records
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.selftest import failover, probe
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.cleanup import own_images
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.cleanup import own_images, remove_records
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.failover import obstacle
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import undefine
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.migration import tour
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import WARNING, Fault, failed, held, record
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.room import why_no_guest
 from ansible_collections.cairn.hci.plugins.module_utils.tiny import mark
+
+from tests.unit.store import MemoryStore
 
 RUN = "selftest-0a1b2c3d"
 MAIN = f"{RUN}-main"
@@ -48,6 +51,13 @@ def test_only_images_of_noted_runs_are_removed_and_clones_first():
     ours = [f"{RUN}-clone.disk0", f"{MAIN}.disk0.cairn-rollback", f"{MAIN}.seed", f"{RUN}-base.cairn-import"]
     others = ["web1.disk0", "selftest-ffffffff-main.disk0", f"{RUN}-mine.disk0", f"{MAIN}-copy.disk0", f"x{MAIN}.disk0"]
     assert own_images(sorted(ours + others), {RUN}, {f"{RUN}-mine"}) == ours
+
+
+def test_only_records_of_noted_runs_are_removed():
+    store, others = MemoryStore(), {"web1", "selftest-ffffffff-main"}
+    identities.renew(store, {name: identities.new() for name in (MAIN, f"{RUN}-restored", *others)})
+    remove_records(store, [RUN])
+    assert records.read(store).keys() == others
 
 
 def test_only_logs_with_the_mark_are_removed(tmp_path):

@@ -81,6 +81,11 @@ def test_a_vm_that_was_removed_behind_our_back_leaves_its_namesake_nothing(life)
     assert life.set("new") != life.set("new")
 
 
+def test_a_plan_from_before_a_renaming_does_not_take_the_identity_away(life):
+    first = life.create()
+    assert life.set("new") == first
+
+
 def test_a_copy_does_not_get_the_identity_on_its_disks(life):
     first = life.create()
     life.set("absent")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.operations import work
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import steps
 
 from ..conftest import GIB, domain
@@ -60,3 +61,13 @@ def test_a_removed_vm_frees_its_name_even_if_its_disks_stay(world):
     cluster_has(world, DISK, ["web1"])
     world.hosts["web1"]["vm_state"] = "absent"
     assert (state(world), state(world, steps.REMOVE)) == (None, "absent")
+
+
+@pytest.mark.parametrize("renamed", [{}, DISK])
+@pytest.mark.parametrize("noted", [{}, {"identity": "a", "disks": ["disk0"]}])
+def test_a_half_renamed_vm_is_neither_new_nor_refused_nor_lost(world, renamed, noted):
+    record = dict(noted)
+    work.put(record, work.Note("web1", work.Job.RENAME, work.Hold.START))
+    cluster_has(world, {"vms/other.disk1": GIB} | renamed, vm_records={"web1": record})
+    plan = world.plan()
+    assert (plan["out_of_reach"], plan["vms"]["web1"]["lost"]) == (["web1"], [])
