@@ -139,7 +139,9 @@ def settle(finder: VmFinder, note: work.Note) -> None:
     """Finish a renaming, or give the VM its power back if nothing has the new name yet."""
     if (own := work.find(finder.store, note.details["names"][0], work.Job.RENAME)) is None:
         return
-    if own.hold == work.Hold.START:
+    # libvirt's autostart reads no note, and succeeds as long as no volume has the new name.
+    is_back = any(vm.node for vm in finder.find([own.vm]).values())
+    if own.hold == work.Hold.START and not (is_back and all(map(finder.storage.exists, own.details["volumes"]))):
         finish(finder, own)
     else:
         rollback.settle(finder, own)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import sys
 from concurrent.futures import Future
-from contextlib import nullcontext
+from contextlib import nullcontext, suppress
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from types import SimpleNamespace as Names
@@ -325,11 +325,50 @@ class Domain:
         guest.copy = None
 
 
+class BoundDomain(Domain):
+    """It stays while it is off."""
+
+    def __init__(self, name):
+        self.own = name
+
+    @property
+    def process(self):
+        return Here.world.guests.get(self.own, False)
+
+    def state(self):
+        return super().state() if self.process else [libvirt.VIR_DOMAIN_SHUTOFF, 0]
+
+    def xmldesc(self, flags=0):
+        is_live = self.process and not flags & libvirt.VIR_DOMAIN_XML_INACTIVE
+        return super().xmldesc() if is_live else Here.world.bound[self.own]
+
+    def connect(self):
+        return LIBVIRT
+
+    def createwithflags(self, _flags):
+        Here.world.write(f"start {self.own}")
+        create(Here.world.bound[self.own])
+
+    def undefineflags(self, _flags):
+        Here.world.write(f"undefine {self.own}")
+        Here.world.require(not self.process, f"{self.own} loses its definition while it runs")
+        Here.world.autostart.discard(self.own)
+        del Here.world.bound[self.own]
+
+
+def define(text):
+    Here.world.write(f"define {(name := ET.fromstring(text).findtext('name'))}")
+    Here.world.bound[name] = text
+
+
 def domains(flags=0):
-    return [] if flags == libvirt.VIR_CONNECT_LIST_DOMAINS_PERSISTENT else list(map(Domain, Here.world.guests))
+    transient = () if flags == libvirt.VIR_CONNECT_LIST_DOMAINS_PERSISTENT else Here.world.guests
+    return list(map(look_up, sorted({*Here.world.bound, *transient})))
 
 
 def look_up(name):
+    if name in Here.world.bound:
+        return BoundDomain(name)
     if name not in Here.world.guests:
         raise missing(libvirt.VIR_ERR_NO_DOMAIN)
     return Domain(name)
@@ -341,14 +380,14 @@ def create(text):
     Here.world.boot(ET.fromstring(text).findtext("name"), text)
 
 
-LIBVIRT = Names(listAllDomains=domains, lookupByName=look_up, createXML=create, close=lambda: None)
+LIBVIRT = Names(listAllDomains=domains, lookupByName=look_up, createXML=create, defineXML=define, close=lambda: None)
 
 
 def transition():
     """Pacemaker has its agent stop and start VMs."""
     world = Here.world
     wanted = powers(ET.fromstring(world.cib))
-    for name in [name for name in world.guests if wanted.get(name) != "running"]:
+    for name in [name for name in world.guests if wanted.get(name) != "running" and name not in world.bound]:
         with world.process(f"Pacemaker stops {name}"):
             agent.ask_to_stop(name)
     for name in [name for name, power in wanted.items() if power == "running" and name not in world.guests]:
@@ -357,6 +396,13 @@ def transition():
                 agent.start(name)
             except (agent.Failure, libvirt.libvirtError) as error:
                 world.history.append(f"which fails: {error}")
+
+
+def autostart():
+    """The node boots. libvirt reads no note."""
+    for name in Here.world.autostart:
+        with suppress(libvirt.libvirtError):
+            create(Here.world.bound[name])
 
 
 def patch(_before, after):

@@ -157,6 +157,7 @@ def shutdown():
 
 def failover():
     Here.world.guests.clear()
+    engines.autostart()
     transition()
 
 
@@ -169,7 +170,7 @@ def node_shutdown():
 
 def start_without_a_claim():
     """As while the store is silent."""
-    for domain in engines.domains():
+    for domain in map(engines.look_up, Here.world.guests):
         if domain.guest.paused:
             arrival.resume_guest(domain)
     Here.world.let_guests_write()
@@ -214,16 +215,20 @@ def definition_of(kind):
     return f"<domain type='qemu'><name>web1</name><uuid>1</uuid>{size}<devices>{disks}</devices></domain>"
 
 
-def new_world(kind, is_running, operation):
+def new_world(kind, is_running, operation, *, is_bound=False):
     """web1 has a backup and two snapshots, which only a disk that is off takes along, and only between linked pools."""
     world = Here.world = World(kind)
     for name in (f"{vm}.{disk}" for vm in ("web1", "kept") for disk in DISKS):
         world.pools["a"][name] = Disk(str(world.number()), SIZE, world.acknowledged)
     for disk in DISKS:
         world.pools["a"][f"gone.{disk}{TRASHED}1"] = Disk(str(world.number()), SIZE, world.acknowledged)
-    registry.write_definitions(MemoryStore(), {"web1": definition_of(kind)}, [])
     role = "<meta_attributes><nvpair name='target-role' value='Started'/></meta_attributes>"
     resource = f"<primitive id='vm-web1' class='ocf' provider='cairn' type='vm'>{role}</primitive>"
+    if is_bound:
+        resource, world.bound, world.autostart = "", {"web1": definition_of(kind)}, {"web1"}
+        engines.autostart()
+    else:
+        registry.write_definitions(MemoryStore(), {"web1": definition_of(kind)}, [])
     world.cib = f"<cib><configuration><resources>{resource}</resources><constraints/></configuration></cib>"
     transition()
     with world.process("beforehand"):
@@ -244,7 +249,7 @@ def examine(world):
     timer()
     for note in work.notes(MemoryStore()):
         if note.needs_person:
-            world.require(not world.guests, "a VM runs although its note says that it can't")
+            world.require(world.bound or not world.guests, "a VM runs although its note says that it can't")
             _process, error = run({work.Job.ROLLBACK: rollback, work.Job.RESTORE: restore}[note.job])
             world.require(not error, "repeating it is not enough")
             timer()
@@ -255,7 +260,7 @@ def examine(world):
     world.let_guests_write()
     world.require_kept()
     # Its next start is the proof.
-    for name, text in registry.read(MemoryStore())[0].items():
+    for name, text in (registry.read(MemoryStore())[0] | world.bound).items():
         world.guests.clear()
         world.require(all(map(world.disk, volumes_in(text))), f"{name} lacks a disk")
         world.boot(name, text)
@@ -283,9 +288,11 @@ def examine_volumes(world):
         world.require(all(one["complete"] for one in snapshots.get(vm, [])), f"{vm} has an incomplete snapshot")
 
 
-def interrupt(operation, kind, is_running, share=1.0):
+def interrupt(operation, kind, is_running, share=1.0, *, is_bound=False):
     """Return the number of points, and of the histories that were tried."""
-    before, random = new_world(kind, is_running, operation), Random(f"{operation.__name__} {kind} {is_running}")
+    before = new_world(kind, is_running, operation, is_bound=is_bound)
+    random = Random(f"{operation.__name__} {kind} {is_running}")
+    followers = [one for one in FOLLOWERS if not (is_bound and one is removal)]
     Here.world = before.copy()
     whole, error = run(operation)
     Here.world.require(not error and whole.writes, "it fails without an interruption")
@@ -295,7 +302,7 @@ def interrupt(operation, kind, is_running, share=1.0):
         interrupted = Here.world = before.copy()
         run(operation, point)
         jobs |= {note.job for note in claims.interrupted(MemoryStore())}
-        for follower in (one for one in FOLLOWERS if random.random() < share):
+        for follower in (one for one in followers if random.random() < share):
             world = Here.world = interrupted.copy()
             _process, error = run(follower)
             world.require(not error or follower is not operation, "repeating it is not enough")
@@ -325,6 +332,14 @@ def test_all_points(operation, state, record_property):
     points, histories = interrupt(operation, *state)
     record_property("points", points)
     assert histories == points * len(FOLLOWERS)
+
+
+@pytest.mark.parametrize("share", [SHARE, pytest.param(1.0, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("operation", [move, rollback, rename, restore])
+def test_a_vm_of_one_node(operation, share):
+    """Its failover is the reboot of its node."""
+    for is_running in (True, False):
+        assert interrupt(operation, "copies", is_running, share, is_bound=True)[1]
 
 
 @pytest.mark.parametrize("operation", [move, rollback, rename, snapshot, clone, backup, restore])

@@ -59,6 +59,8 @@ class World:
         self.kind, self.now, self.numbers = kind, 1_800_000_000.0, 0
         self.tables, self.revisions, self.blobs = defaultdict(dict), defaultdict(int), {}
         self.pools, self.guests, self.cib, self.backups = {"a": {}, "b": {}}, {}, "", []
+        # The definitions that libvirt keeps of VMs of one node, and which of them start with it.
+        self.bound, self.autostart = {}, set()
         # The guest's last acknowledged write, and the older ones to which a person has asked to return.
         self.acknowledged, self.asked = 1, []
         self.processes, self.history = [], []
