@@ -12,7 +12,7 @@ from types import SimpleNamespace as Names
 from xml.etree import ElementTree as ET
 
 import libvirt
-from ansible_collections.cairn.hci.plugins.module_utils import basics, etcd
+from ansible_collections.cairn.hci.plugins.module_utils import basics, etcd, resource
 from ansible_collections.cairn.hci.plugins.module_utils.agent import settle, settlers
 from ansible_collections.cairn.hci.plugins.module_utils.agent import vm as agent
 from ansible_collections.cairn.hci.plugins.module_utils.backup import job
@@ -584,6 +584,7 @@ def install(monkeypatch):
         xva: {"read_blocks": lambda disks, _xapi: ((one["export"], 0, packed(FOREIGN)) for one in disks)},
         Vms: {"processors": {}, "wanted_cpus": {}, "find_closed": lambda *_vm: {}},
         claims: {"HELD": []},
+        resource: {"WARNINGS": []},
     }
     for module, names in replaced.items():
         for name, value in names.items():

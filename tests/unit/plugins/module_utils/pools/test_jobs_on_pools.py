@@ -117,7 +117,7 @@ def test_a_definition_names_its_volumes_also_after_a_rename(kind):
 def test_the_volume_group_of_the_system_is_no_pool(host):
     """Debian's installer names it after the host."""
     item = {"device": f"/dev/{host}-vg/firewall"}
-    assert Normaliser({"name": "web1"}, None, None, {}).source(item, "d") == item
+    assert Normaliser({"name": "web1"}, None, None, {}).source(item, {}, "d") == item
 
 
 @pytest.mark.parametrize(("kind", "form", "key"), [("nfs", "qcow2", "file"), ("san", "raw", "dev")])
