@@ -62,8 +62,9 @@ function predicting(form, xhr) {
   const asked = typedIn(form);
   shown.delete(form);
   mark(form);
-  xhr.addEventListener("load", () => {
-    if (xhr.status !== 200 || !form.isConnected) return;
+  // Before "load", at which htmx sends the request that has waited: that may not be needed any more.
+  xhr.addEventListener("readystatechange", () => {
+    if (xhr.readyState !== xhr.DONE || xhr.status !== 200 || !form.isConnected) return;
     shown.set(form, asked);
     mark(form);
   });
