@@ -172,6 +172,9 @@ build/certbot/.stamp: | venv $(TOOLS)
 console: venv $(CONSOLE)/.stamp ## test the manager's console in a browser, with a simulated cluster
 	$(PYTEST) tests/console
 
+forms: venv $(CONSOLE)/.stamp ## test only the console's forms, with hasty clicks and a bad network
+	$(PYTEST) tests/console/test_forms.py tests/console/test_apply.py
+
 $(CONSOLE)/.stamp: $(SCRIPTS) | venv $(TOOLS)
 	$(APT) update
 	$(APT) install --no-install-recommends chromium chromium-driver python3-selenium

@@ -12,11 +12,19 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
+from cairn.server.app import create_app
 from selenium.webdriver import Chrome
 
+from tests.unit.manager.demo.manager import for_browser
+from tests.unit.manager.demo.served import serve
+
+from .desk import Desk
+from .hasty import SHORT_PAUSES, Hasty
+from .network import Network
 from .steps import Console, start_browser
 
 ROOT = Path(__file__).parents[2]
+PATIENCE_SECONDS = 120
 
 
 @pytest.fixture(scope="session")
@@ -79,3 +87,37 @@ def console(
 def lose(demo: tuple[str, subprocess.Popen[bytes]]) -> Callable[[str], None]:
     """Return a function that takes the power from the node of the newest VM."""
     return lambda _other: demo[1].send_signal(signal.SIGUSR1)
+
+
+@pytest.fixture(scope="module")
+def tabs(browser):
+    """Two tabs, the first of which has the focus."""
+    first = browser.current_window_handle
+    for _tab in range(2):
+        browser.switch_to.new_window("window")
+        browser.execute_cdp_cmd("Network.enable", {})
+        browser.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": SHORT_PAUSES})
+        browser.set_script_timeout(PATIENCE_SECONDS)
+        browser.set_window_size(1280, 1200)
+    found = [handle for handle in browser.window_handles if handle != first]
+    yield found
+    for handle in found:
+        browser.switch_to.window(handle)
+        browser.close()
+    browser.switch_to.window(first)
+    browser.get_log("browser")
+
+
+@pytest.fixture
+def desk(browser, tabs, tmp_path, monkeypatch):
+    monkeypatch.setattr("cairn.server.guests.housekeeper.LOOK", 3600)  # Only the browser changes anything.
+    parts = for_browser(tmp_path, step_seconds=0)
+    network = Network(create_app(parts.settings, parts))
+    browser.switch_to.window(tabs[0])
+    with serve(parts, network, tls=False) as served:
+        yield Desk(served, network, Hasty(browser, served.url, PATIENCE_SECONDS), tabs)
+        for tab in tabs:  # The server would wait for their streams.
+            browser.switch_to.window(tab)
+            browser.get("about:blank")
+    parts.inventory.reader.close()
+    assert not [line["message"] for line in browser.get_log("browser") if "Uncaught" in line["message"]]
