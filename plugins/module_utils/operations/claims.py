@@ -122,10 +122,11 @@ def interrupted(store: Store, vms: Collection[str] | None = None) -> list[work.N
     """Return the notes of the work on these VMs (None: all) that nobody is doing any more."""
     if not (before := work.notes(store, vms)):
         return []
-    at_work = {(vm, one.node) for one in under_way(store) if not one.waits for vm in one.vms}
+    at_work = {(vm, one.node, one.process) for one in under_way(store) if not one.waits for vm in one.vms}
     # Work that has ended in between has lost its claim, too.
     still = {(note.vm, note.key, note.since) for note in work.notes(store, {note.vm for note in before})}
-    return [one for one in before if (one.vm, one.key, one.since) in still and (one.vm, one.node) not in at_work]
+    lasting = (one for one in before if (one.vm, one.key, one.since) in still)
+    return [one for one in lasting if (one.vm, one.node, one.process) not in at_work]
 
 
 def in_the_way(vm: str, operation: Operation) -> str:

@@ -12,6 +12,7 @@ Private to the collection. Programs on the nodes use it without Ansible.
 
 from __future__ import annotations
 
+import copy
 import os
 import time
 from collections.abc import Callable, Collection, Iterator, Mapping
@@ -78,6 +79,7 @@ class Note:
     details: Object = field(default_factory=dict)
     subject: str = ""
     node: str = field(default_factory=lambda: os.uname().nodename)
+    process: int = field(default_factory=os.getpid)
     since: float = field(default_factory=time.time)
     problem: str = ""  # why the last attempt to settle it has failed
 
@@ -143,6 +145,14 @@ def obstacle(store: Store, vms: Mapping[str, str]) -> Note | None:
 def put(record: records.Record, note: Note) -> None:
     """Put a note into a record."""
     record.setdefault("work", {})[note.key] = {key: value for key, value in asdict(note).items() if key != "vm"}
+
+
+def without_details(vm: str, record: records.Record) -> records.Record:
+    """Return a record for a report; see `Note.shown`. Pure."""
+    shown = copy.deepcopy(record)
+    for note in notes_in(vm, record):
+        put(shown, replace(note, details={}))
+    return shown
 
 
 def drop(record: records.Record, note: Note) -> None:

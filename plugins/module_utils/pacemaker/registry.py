@@ -23,7 +23,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.report import (
     macs,
     volumes,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.operations import custody, records
+from ansible_collections.cairn.hci.plugins.module_utils.operations import custody, records, work
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Connection, Store
 
 OBJECT = "cairn.vms"
@@ -55,7 +55,7 @@ def interfaces(connection: Connection, pools: set[str]) -> dict[str, Any]:
         with connection.store(pool) as store:
             texts = read(store)[0]
             relocations |= custody.summary(store)
-            noted |= records.read(store)
+            noted |= {vm: work.without_details(vm, one) for vm, one in records.read(store).items()}
         for name, text in texts.items():
             # The module that manages a VM reports a damaged definition.
             with suppress(ElementTree.ParseError):

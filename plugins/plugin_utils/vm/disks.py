@@ -122,8 +122,8 @@ def why_left_alone(vm: str, inventory: Inventory) -> str:
     """Why a run must leave a VM alone; empty if it need not."""
     if reason := inventory.arriving.get(vm) or inventory.once(_with_unseen_disks).get(vm):
         return reason
-    if vm in inventory.once(past.being_renamed):
-        return "its renaming has not ended; see the status, and run this again"
+    if job := inventory.once(past.half_changed).get(vm):
+        return f"its {job} has not ended; see the status, and run this again"
     lost = lost_volumes(vm, inventory)
     return f"it has lost {', '.join(lost)}; {lost_remedy(vm, lost)}" if lost else ""
 
@@ -143,7 +143,7 @@ def _missing(inventory: Inventory) -> dict[str, list[str]]:
         # The name of an old disk may have a dot.
         gone = {name for name in gone if not disk_pools(vm, {"name": name}, inventory)}
         missing = [name for name in (*disks, *guest.state_names(vm)) if name in gone]
-        if missing and vm.name not in inventory.once(past.being_renamed):
+        if missing and vm.name not in inventory.once(past.half_changed):
             found[vm.name] = missing
     return found
 

@@ -23,10 +23,10 @@ def records(inventory: Inventory) -> dict[str, Record]:
     return next(filter(None, (facts.get("vm_records") for facts in answers(inventory))), {})
 
 
-def being_renamed(inventory: Inventory) -> set[str]:
-    """The old and the new names of the VMs whose volumes may have either."""
+def half_changed(inventory: Inventory) -> dict[str, str]:
+    """The VMs whose volumes may have other names, each with the job: a renaming, or one that waits for a person."""
     notes = (note for vm, record in inventory.once(records).items() for note in notes_in(vm, record))
-    return {note.vm for note in notes if note.job == Job.RENAME}
+    return {note.vm: note.job for note in notes if note.job == Job.RENAME or note.needs_person}
 
 
 def registered(inventory: Inventory) -> set[str]:

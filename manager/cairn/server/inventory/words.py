@@ -44,9 +44,8 @@ def _refused(edit: Edit, after: Declared) -> dict[str, Any]:
     """Return the values of an edit that preflight refuses. The inventory is read as if they were the defaults."""
     wrong = {one.field for one in after.findings}
     own = {name: value for name, value in edit.settings.items() if name in wrong and name in after.specs}
-    return Secrets(after.specs).hide(
-        {name: value for name, value in own.items() if isinstance(value, str | int | float)}
-    )
+    plain = {name: value for name, value in own.items() if isinstance(value, str | int | float)}
+    return dict(Secrets(after.specs).hide(plain))
 
 
 def _describe(edit: Edit, before: Mapping[str, Any], after: Mapping[str, Any], kind: str, known: Sequence[str]) -> str:

@@ -31,6 +31,8 @@ VERDICTS: dict[str, str] = {
     ChangeState.OVERTAKEN: "Somebody else has changed the same meanwhile. Look again.",
     ChangeState.WAITING: "Done, but it waits for a restart.",
     ChangeState.REVERTED: "Done, and reverted since.",
+    ChangeState.DISCARDED: "Discarded. Nothing was changed.",
+    ChangeState.READY: "Not applied yet.",
     RunState.CANCELED: "Cancelled. What was done until then stays.",
     RunState.INTERRUPTED: "Interrupted. What was done until then stays.",
 }
@@ -178,9 +180,9 @@ class Entry:
             return said
         if self.state == RunState.CANCELED and self.run and self.run.verb == "backup":
             return "No longer followed. The nodes finish the backup."
-        if self.state in VERDICTS:
-            return VERDICTS[self.state]
-        return f"Done{took}."
+        if self.state in (RunState.DONE, ChangeState.APPLIED):
+            return f"Done{took}."
+        return VERDICTS.get(self.state) or f"{self.result.capitalize()}."
 
     def _why_nothing_changed(self) -> str:
         """Return the verdict on a run that has ended before its first step; empty for others."""

@@ -8,9 +8,10 @@ from typing import Any
 from urllib.parse import parse_qs, urlsplit
 
 import pytest
-from cairn.models import Edit, Load, Problem, RunState, Saved, Snapshot
+from cairn.models import ChangeState, Edit, Load, Problem, RunState, Saved, Snapshot
 from cairn.server.runs.catalogue import title_of
 from cairn.server.web.charts import charts
+from cairn.server.web.entry import Entry
 from cairn.server.web.pages.saved import summary
 from cairn.tenses import tensed
 from cairn.words import Clock
@@ -75,6 +76,13 @@ def test_an_undone_removal_is_no_new_vm(desk: Desk) -> None:
     desk.runs.get(removal.run).state = RunState.DONE
     changes.apply(removal.id, OPS1)
     assert changes.revert(removal.id, OPS1).title == "plain: brought back"
+
+
+def test_only_what_was_applied_is_done(desk: Desk) -> None:
+    change = desk.parts.changes.propose([Edit(host="plain", remove=True)], OPS1)
+    verdicts = {state: Entry(change.model_copy(update={"state": state}), None).verdict for state in ChangeState}
+    done = {state for state, verdict in verdicts.items() if verdict.startswith("Done")}
+    assert done == {ChangeState.APPLIED, ChangeState.WAITING, ChangeState.REVERTED}
 
 
 def test_a_snapshot_is_not_nothing() -> None:

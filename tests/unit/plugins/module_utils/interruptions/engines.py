@@ -502,6 +502,7 @@ class Wish(stamps.Wish):
 
 @dataclass(frozen=True)
 class Note(work.Note):
+    process: int = field(default_factory=lambda: Here.world.processes[-1].pid)
     since: float = field(default_factory=now)
 
 

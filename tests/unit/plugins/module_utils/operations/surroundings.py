@@ -296,6 +296,7 @@ class Wish(stamps.Wish):
 @dataclass(frozen=True)
 class Note(work.Note):
     node: str = field(default_factory=lambda: here().host.name)
+    process: int = field(default_factory=lambda: here().pid)
     since: float = field(default_factory=now)
 
 

@@ -63,6 +63,15 @@ def test_a_removed_vm_frees_its_name_even_if_its_disks_stay(world):
     assert (state(world), state(world, steps.REMOVE)) == (None, "absent")
 
 
+def test_a_half_rolled_back_vm_is_left_alone_and_the_others_are_managed(world):
+    record = {"identity": "a", "disks": ["disk0"]}
+    work.put(record, work.Note("web1", work.Job.ROLLBACK, work.Hold.UNTIL_REPEATED, {"definition": "secret"}))
+    shown = work.without_details("web1", record)
+    cluster_has(world, {"vms/web1.disk0.cairn-rollback": GIB}, vm_records={"web1": shown})
+    plan = world.plan()
+    assert (plan["out_of_reach"], plan["vms"]["web1"]["lost"], "secret" in str(shown)) == (["web1"], [], False)
+
+
 @pytest.mark.parametrize("renamed", [{}, DISK])
 @pytest.mark.parametrize("noted", [{}, {"identity": "a", "disks": ["disk0"]}])
 def test_a_half_renamed_vm_is_neither_new_nor_refused_nor_lost(world, renamed, noted):
