@@ -62,9 +62,9 @@ def _remaining(inventory: Inventory, record: Record, base: str) -> Iterator[Edit
         if any(isinstance(now.get(name), list | dict) for name in replaced):
             raise Conflict(f"{record.title}: a later change builds on it.")
         # An entry is taken out of a table, which may have got others since.
-        emptied = {name: {} for name in TABLES & edit.settings.keys() if then.get(name) != now.get(name)}
+        emptied = {name for name in TABLES & edit.settings.keys() if then.get(name) != now.get(name)}
         own = {name: value for name, value in edit.settings.items() if name not in replaced}
-        own |= {name: empty for name, empty in emptied.items() if own[name] is None}
+        own |= {name: {} for name in emptied if own[name] is None}
         if own or edit.new or edit.remove:
             group = record.left.get(edit.host, [edit.group])[-1]
             yield edit.model_copy(update={"settings": own, "group": group})
