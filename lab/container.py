@@ -179,7 +179,8 @@ class ContainerDriver(Driver):
             rootfs.link_packages(archives, rootfs.pool(self._release(archives.parent.name)))
         super().remove()
         for loop in host.run_json("losetup", "--json", "--list").get("loopdevices", []) if _loops_exist() else []:
-            if Path(loop["back-file"].removesuffix(" (deleted)")).is_relative_to(self.state):
+            # One with autoclear goes by itself, and may be gone by now.
+            if not loop["autoclear"] and Path(loop["back-file"].removesuffix(" (deleted)")).is_relative_to(self.state):
                 host.run("losetup", "--detach", loop["name"])
         for path in Path("/run/systemd/nspawn").glob(f"*/lab-{self.plan.lab_id}-*"):
             shutil.rmtree(path, ignore_errors=True)
