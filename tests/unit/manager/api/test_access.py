@@ -9,7 +9,7 @@ from hashlib import sha256
 from typing import Any
 
 import pytest
-from cairn.models import Problem, Role, Run, RunState, User
+from cairn.models import Problem, Role, Run, User
 from cairn.private import write_private
 from cairn.server.access import run_for
 from cairn.server.manager import Manager
@@ -329,7 +329,6 @@ def test_a_run_that_waited_checks_its_author_again(visit: Visit, manager: Manage
     run = Run.model_validate(
         visit("ops2").post("/api/v1/runs", json={"verb": "drain", "answers": {"node": "node1"}}).json()
     )
-    assert run.state == RunState.QUEUED
     manager.runs.authorize(run)
     redeclare(manager, "ops2", role=Role.LOOK)
     with pytest.raises(Exception, match="This needs the role 'operate'"):

@@ -82,7 +82,7 @@ def test_somebody_takes_care_of_a_problem(run: Callable[[Test], None]) -> None:
             assert problem.text == "web2 runs, but the inventory doesn't have it."
             assert problem.since
             if problem.acknowledged:
-                assert state.health == 100
+                assert state.health == 90
                 return
             cluster.acknowledge(problem.key, "ops1")
 

@@ -35,6 +35,7 @@ def report(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, Any]:
     monkeypatch.setattr(etcd_report, "report", lambda: found)
     empty = SimpleNamespace(store=lambda _home: nullcontext(SimpleNamespace(entries=lambda _table: {})))
     monkeypatch.setattr(look_etcd, "connection", lambda _options: nullcontext(empty))
+    monkeypatch.setattr(health, "open_store", lambda *_seconds: nullcontext())
     monkeypatch.setattr(health, "certificates", lambda _asked: [])
     return found
 

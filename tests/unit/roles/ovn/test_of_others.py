@@ -28,8 +28,8 @@ def task(file: str, name: str) -> Any:
 )
 def test_only_our_ovn_is_removed(path: str, removed: bool) -> None:
     decide = JINJA.compile_expression(task("../../vm/tasks/main", "Remove OVN")["when"])
-    assert decide(cairn_plan={"ovn": None}, cairn_node={"files": {path: {}}}, _vm_changes=True) is removed
-    assert not decide(cairn_plan={"ovn": None}, cairn_node={"files": {path: {}}}, _vm_changes=False)
+    assert decide(cairn_plan={"ovn": None}, cairn_node={"files": {path: {}}}, _vm_rules=True) is removed
+    assert not decide(cairn_plan={"ovn": None}, cairn_node={"files": {path: {}}}, _vm_rules=False)
 
 
 def test_only_our_bridges_are_removed() -> None:

@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from types import SimpleNamespace as Names
 
 import libvirt
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import release
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import NAMESPACE
 from greenlet import getcurrent
 
@@ -137,7 +138,7 @@ class Domain:
         guest = self.change(f"note {text}", beside_migration=False)
         if namespace == NAMESPACE:
             guest.marked = False
-        else:
+        elif namespace == release.NAMESPACE:
             guest.note = text
             guest.wanted_paused |= here().kind == "paused" and guest.state == PAUSED
         return self.answer()

@@ -14,6 +14,7 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils import etcd
 from ansible_collections.cairn.hci.plugins.module_utils.agent.stored import Keeper
 from ansible_collections.cairn.hci.plugins.module_utils.agent.volumes import hook
+from ansible_collections.cairn.hci.plugins.module_utils.pools import parts
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import STORED
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import group
 from ansible_collections.cairn.hci.plugins.module_utils.pools.parts import SecureBootCertificates
@@ -43,7 +44,8 @@ class Site:
         self.pool, self.writes = StoredPool("vms"), 0
         (folder / "etcd.json").write_text(json.dumps({"fsid": "", "home": "vms", "members": {}}))
         monkeypatch.setattr(etcd, "SETTINGS", folder / "etcd.json")
-        monkeypatch.setattr(table, "open_store", self.open_store)
+        for module in (table, parts):
+            monkeypatch.setattr(module, "open_store", self.open_store)
         monkeypatch.setattr(group, "LOCKS", folder / "locks")
         self.at("a")
 

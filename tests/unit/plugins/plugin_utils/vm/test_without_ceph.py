@@ -40,7 +40,7 @@ def test_the_speaker_imports_the_image_and_copies_it_into_the_disks(bare: World)
     plan: Any = bare.plan()
     (upload,), calls = plan["uploads"], made(plan, steps.DISKS)
     base = upload["path"].rpartition("/")[2]
-    assert list(calls) == ["node_image", "rbd_image", "cloud_init_seed"]
+    assert list(calls) == ["node_image", "vm_identity", "rbd_image", "cloud_init_seed"]
     assert images_of(plan, steps.DISKS, "node1") == {base: upload["path"]}
     first = next(one for one in calls["rbd_image"]["images"] if one["name"] == "web1.disk0")
     assert (first["pool"], first["source"], first["clone_of"]) == ("nas", f"{FOLDER}/{base}", None)
