@@ -340,7 +340,7 @@ def test_a_prediction_is_not_done(cairn: Run) -> None:
     (line,) = [one for one in cairn("runs", "list")[1].splitlines() if one.startswith(f"{run} ")]
     assert line.split()[-1] == "predicted"
     assert ": predicted" in cairn("runs", "show", run)[1]
-    listed = [one["run"] for one in json.loads(cairn("tasks", "--json")[1])]
+    listed = [one["run"] for one in json.loads(cairn("tasks", "--limit", "100", "--json")[1])]
     assert ("old0" in listed, run in listed) == (True, False)
 
 
