@@ -14,7 +14,7 @@ from urllib.parse import unquote
 import httpx
 import pytest
 from cairn.errors import Refused
-from cairn.models import NetworkEdit, NetworkKind
+from cairn.models import Edit, NetworkEdit, NetworkKind
 
 from tests.unit.manager.demo.manager import NEWCOMER
 from tests.unit.plugins.module_utils.image.appliances import drive, envelope, ova, raw, system
@@ -31,10 +31,14 @@ NUMBERS = count(1)
 
 
 def furnish(desk: Desk, vm: str, tmp_path) -> None:
-    """Provide what some forms need: a detached disk, a group that nobody uses, and files."""
+    """Provide what some forms need: a detached disk, a group and a pool that nobody uses, and so on."""
     desk.parts.cluster.images |= {f"vms/{vm}.old"}
     group = NetworkEdit(kind=NetworkKind.SECURITY_GROUP, name="unused", new=True)
     desk.cairn.apply(desk.cairn.propose_network(group).id)
+    of_nodes = {"ceph_pools": {"vms": {}, "unused": {}}, "preflight_quotas": {"shop": {"vms": 99}}}
+    of_manager = {"monitoring_slack": ["https://hooks.example.com/ops"]}
+    for name, settings in (("nodes", of_nodes), ("manager", of_manager)):
+        desk.cairn.apply(desk.cairn.propose(Edit(host=name, whole_group=True, settings=settings)).id)
     (tmp_path / "rescue.iso").write_bytes((bytes(32769) + b"CD001").ljust(1 << 20, b"\0"))
     desk.cairn.upload(tmp_path / "rescue.iso")
     desk.cairn.upload(ova(tmp_path / "box.ova", {"box.ovf": envelope(system(drive("a"))), "a.img": raw()}))

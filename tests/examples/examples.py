@@ -67,6 +67,7 @@ LACKING = {
     "ceph_pool": "NVMe and hard disks in six nodes",
     "ceph_share": "a file system",
     "image_file": "a downloaded image",
+    "ovn_info": "an isolated network",
     "pci_device": "an IOMMU",
     "rbd_image": "a downloaded image",
     "rbd_trash": "the disks of a removed VM",
