@@ -14,3 +14,4 @@ bugfixes:
   - A renaming no longer starts a VM that is half rolled back.
   - A start during an interrupted rollback is refused, and no longer keeps the VM from starting after the rollback was repeated.
   - A SAS disk that is not ready counts as one that doesn't answer, also behind a RAID controller.
+  - A new VM with the name of a removed one gets a new TPM, also on a node where that VM has run.

@@ -116,7 +116,10 @@ def fetch(name: str, folder: Path) -> None:
     with image(name, FETCH_SECONDS) as found:
         state = unpack(found.read(0, found.size()))
     if state is None:
-        # The image is new, or was rolled back. The node's state, if any, must be saved again.
+        # A state that was saved belongs to another image: that of an earlier VM with this name, and so with this UUID,
+        # or that from before a rollback. One that never was is the only one of a VM that has just got its image.
+        if (folder / STATE).exists() and not is_unsaved(folder):
+            (folder / STATE).replace(folder / REPLACED)
         (folder / SAVED).unlink(missing_ok=True)
         return
     # If nobody has saved one since this node did, the node's own is the same or newer.

@@ -114,13 +114,13 @@ def test_a_rollback_is_not_undone(node, unsaved):
     assert [file.read_bytes() for file in node.state.glob(tpm.REPLACED)] == [b"tonight"] * unsaved
 
 
-def test_an_image_that_is_empty_again_is_filled(node):
+def test_a_new_vm_does_not_get_the_tpm_of_an_earlier_one_with_its_name(node):
     write(node.state, b"keys", 100)
     bound_tpm.hook("win1", "release")
     node.image = Image()
     bound_tpm.hook("win1", "prepare")
-    node.follow()
-    assert node.saved() == node.own() == b"keys"
+    assert (node.saved(), (node.state / tpm.STATE).exists()) == (None, False)
+    assert (node.state / tpm.REPLACED).read_bytes() == b"keys"
 
 
 @pytest.mark.parametrize(
