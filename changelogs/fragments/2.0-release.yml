@@ -3,7 +3,7 @@ breaking_changes:
   - >-
     vm - A clone or a restored copy of a VM without ``vm_image`` starts with its network cables unplugged, because it has the addresses and the name of its
     original. Set ``link: true`` in its ``vm_nics`` to connect it. Existing copies stay connected; give them ``link: true``, or delete their ``vm_from``,
-    so that they also are when they are defined anew.
+    so that they stay so if they are defined again.
 bugfixes:
   - >-
     vm - The TPM of a VM with ``vm_node`` or ``vm_ha: false``, or in a cluster without Pacemaker, was in no snapshot, backup or clone, and was lost with

@@ -663,7 +663,7 @@ verbs:
         help: Otherwise, only those run that have work. This takes longer; use it if a run leaves something unrepaired.
         advanced: true
       - name: empty_disks
-        title: Lost disks to make anew
+        title: Lost disks to replace with empty ones
         type: text
         help: Such as web1.disk1. Its VM goes on without the data. Only a disk that is lost now is accepted.
         advanced: true

@@ -62,13 +62,13 @@ options:
     default: []
     version_added: 1.2.0
   empty_disks:
-    description: Lost volumes to make anew, such as V(web1.disk1) or V(web1.tpm). One that is not lost is refused.
+    description: Lost volumes to create again, such as V(web1.disk1) or V(web1.tpm). One that is not lost is refused.
     type: list
     elements: str
     default: []
     version_added: 2.0.0
   new_manager:
-    description: Whether this run replaces a lost manager, so that its disks are made anew if they are lost.
+    description: Whether this run replaces a lost manager, so that its lost disks are created again.
     type: bool
     default: false
     version_added: 2.0.0

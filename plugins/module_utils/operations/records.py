@@ -30,7 +30,7 @@ class Record(TypedDict, total=False):
     # Stays with the VM under any name and in any cluster. Another VM with the same name has another one.
     identity: str
 
-    # When it was made anew, in ISO format. Unknown for one that has come back, or is from before release 2.0.
+    # When it was created, in ISO format. Unknown for one that has come back, or is from before release 2.0.
     created: str
 
     # What cloud-init knows it by, if that follows from a former name.

@@ -149,7 +149,7 @@ def _missing(inventory: Inventory) -> dict[str, list[str]]:
 
 
 def lost_volumes(vm: str, inventory: Inventory) -> list[str]:
-    """The volumes that a VM has lost, and that this run neither restores nor was asked to make anew."""
+    """The volumes that a VM has lost, and that this run neither restores nor was asked to replace."""
     missing = inventory.once(_missing).get(vm)
     # The disks of a VM that belongs to the second cluster may not have arrived yet.
     if not missing or vm in inventory.away or vm in inventory.once(_with_unseen_disks):
@@ -178,7 +178,7 @@ def _is_given_up(vm: str, name: str, inventory: Inventory) -> bool:
 
 
 def given_up(vm: str, inventory: Inventory) -> list[str]:
-    """The lost volumes of a VM that this run makes anew."""
+    """The lost volumes of a VM that this run creates again."""
     return [name for name in inventory.once(_missing).get(vm, ()) if _is_given_up(vm, name, inventory)]
 
 
