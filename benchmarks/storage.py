@@ -1,8 +1,7 @@
 """Run `rbd bench` twice: with an OSD on its node and in a storage VM, or with plain and encrypted connections.
 
 `placement` needs the converged lab of the scenario passthrough_smoke. Its only OSD is moved to the node and back to the
-storage VM, as docs/handbook/setup/storage-vms.md describes, and keeps its data. `encryption` needs any converged lab,
-whose OSDs it restarts.
+storage VM, as docs/handbook/setup/storage-vms.md describes, and keeps its data. `encryption` needs any converged lab.
 """
 
 from __future__ import annotations
@@ -10,6 +9,8 @@ from __future__ import annotations
 import argparse
 import json
 import re
+from collections.abc import Iterator
+from contextlib import contextmanager
 
 from _bench import INVENTORY, Bench, Object, ansible, play
 
@@ -32,23 +33,30 @@ def commands(*lines: str) -> list[str]:
     return [str(task["result"]["stdout"]) for task in play([{"ansible.builtin.command": line} for line in lines])]
 
 
-def rates(scale: int) -> list[float]:
-    """Return the requests per second of each load, with `scale` times its data."""
+def rates() -> list[float]:
+    """Return the requests per second of each load."""
     # Without librbd's cache, to measure the OSD.
     past = f"rbd bench {IMAGE} --rbd-cache=false --io-type"
     printed = commands(
-        *(f"{past} {kind} --io-pattern {how} --io-size {io} --io-total {mib * scale}M" for kind, how, io, mib in LOADS)
+        *(f"{past} {kind} --io-pattern {how} --io-size {io} --io-total {mib}M" for kind, how, io, mib in LOADS)
     )
     return [float(re.findall(r"ops/sec: ([\d.]+)", text)[-1]) for text in printed]
 
 
-def measured(scale: int = 1) -> list[list[float]]:
-    """Return the rates of several runs."""
-    # Fill the image first, so that reads come from the disk.
+@contextmanager
+def filled_image() -> Iterator[None]:
+    """Provide the image. It is full, so that reads come from the disk."""
     commands(f"rbd create --size 256M {IMAGE}", f"rbd bench {IMAGE} --io-type write --io-size 4M --io-total 256M")
-    turns = [rates(scale) for _ in range(RUNS)]
-    commands(f"rbd rm --no-progress {IMAGE}")
-    return turns
+    try:
+        yield
+    finally:
+        commands(f"rbd rm --no-progress {IMAGE}")
+
+
+def measured() -> list[list[float]]:
+    """Return the rates of several runs."""
+    with filled_image():
+        return [rates() for _ in range(RUNS)]
 
 
 def site(change: Object) -> None:
@@ -77,12 +85,11 @@ def only_osd() -> tuple[int, str]:
 
 
 def encrypt(wanted: bool) -> None:
-    """Switch the encryption of Ceph's traffic, which the OSDs apply when they restart."""
-    site({"nodes": {"vars": {"ceph_traffic_encrypted": wanted}}})
-    # Units of Ceph start only three times in 30 minutes otherwise.
-    reset = {"ansible.builtin.command": "systemctl reset-failed ceph-*"}
-    play([reset, {"ansible.builtin.systemd_service": {"name": "ceph-osd.target", "state": "restarted"}}], "nodes")
-    play([{"cairn.hci.ceph_info": {"wait": 300}}])
+    """Switch the encryption of Ceph's traffic as the role ceph does, without the time of a whole run."""
+    modes = dict.fromkeys(("ms_cluster_mode", "ms_service_mode", "ms_client_mode"), "secure" if wanted else None)
+    switch = {"cairn.hci.ceph_config": {"name": "global", "options": modes}, "run_once": True}
+    reset = "ss --kill --tcp --numeric state established ( sport >= 6800 and sport <= 7568 and not src 127.0.0.1 )"
+    play([switch, {"ansible.builtin.command": reset}], "nodes")
 
 
 def compare(bench: Bench, ways: dict[str, list[list[float]]]) -> None:
@@ -95,17 +102,18 @@ def compare(bench: Bench, ways: dict[str, list[list[float]]]) -> None:
 
 
 def encryption(bench: Bench) -> None:
-    """Measure plain connections before and after encrypted ones, because the speed of a machine drifts."""
-    # Containers are so much faster than emulated nodes that a run would last less than a second.
-    scale = 4
-    encrypt(False)
-    before = measured(scale)
+    """Measure plain and encrypted connections in turns, because the speed of a machine drifts."""
+    ways: dict[str, list[list[float]]] = {"plain": [], "encrypted": []}
     try:
-        encrypt(True)
-        encrypted = measured(scale) + measured(scale)
+        with filled_image():
+            for _ in range(RUNS):
+                for way, runs in ways.items():
+                    encrypt(way == "encrypted")
+                    runs.append(rates())
     finally:
-        encrypt(False)
-    compare(bench, {"plain": before + measured(scale), "encrypted": encrypted})
+        encrypt(True)
+        ansible("playbooks/site.yml", "--tags", "ceph")
+    compare(bench, ways)
 
 
 def placement(bench: Bench) -> None:

@@ -25,7 +25,7 @@ MIB = 1 << 20
 OURS = {
     "global": (
         *("mon_client_ping_interval", "mon_client_ping_timeout", "mon_client_hunt_interval"),
-        *("ms_cluster_mode", "ms_service_mode", "ms_client_mode"),
+        *("ms_cluster_mode", "ms_service_mode", "ms_client_mode", "ms_bind_msgr1", "rbd_default_map_options"),
     ),
     "mon": (
         *("mon_lease", "mon_election_timeout", "mon_tick_interval", "paxos_propose_interval", INSECURE),
@@ -35,6 +35,8 @@ OURS = {
     "mgr": (DISABLED, EXPORTER),
     "osd": ("osd_pool_default_read_lease_ratio", "osd_max_markdown_count"),
 }
+# With these, the clients that the cluster already has can still connect without encryption.
+OLD_CLIENTS = {"ms_service_mode": None, "ms_bind_msgr1": None, "rbd_default_map_options": None}
 # The modules that it keeps the managers from loading.
 UNLOADED = (
     *("influx", "localpool", "mirroring", "nfs", "osd_perf_query", "restful", "selftest", "snap_schedule", "stats"),
@@ -133,6 +135,7 @@ def kept_options(servers: list[Server], cluster: Object) -> dict[str, Object]:
     for section, names in OURS.items():
         theirs = stored.get("global", {}) | stored.get(section, {})
         found[section] = {name: theirs[name] for name in names if name in theirs}
+    found["global"] = OLD_CLIENTS | found["global"]
     if (unloaded := _unloaded(cluster)) != list(UNLOADED):
         found["mgr"].setdefault(DISABLED, " ".join(unloaded))
     if "prometheus" in cluster["modules"]:
@@ -160,10 +163,14 @@ def option_notes(servers: list[Server], cluster: Object) -> Iterator[str]:
     """What the administrator should know about options and keys."""
     kept = {name for options in kept_options(servers, cluster).values() for name in options}
     local = {name for server in servers for options in local_options(server).values() for name in options}
-    ours = [name for names in OURS.values() for name in names if not name.startswith("ms_")]
+    ours = [name for names in OURS.values() for name in names if not name.startswith(("ms_", "rbd_"))]
     if both := [name for name in ours if name in kept | local]:
         yield f"Your values of {', '.join(both)} stay, and outrank ours, which are chosen for fast failovers."
     yield f"Ceph gets these options, unless ceph_config has them: {', '.join(one for one in ours if one not in kept)}."
+    yield (
+        "Where guests share Ceph's network, the OSDs and the VMs encrypt their traffic. Clients on other machines "
+        f"don't have to, until you remove {', '.join(OLD_CLIENTS)} from ceph_config."
+    )
     yield from _module_notes(servers, cluster)
     theirs = _names_in_effect(servers, cluster)
     if needed := [name for name in NEEDED if name in theirs]:

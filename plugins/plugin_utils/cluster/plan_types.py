@@ -75,6 +75,7 @@ class CephSettings(TypedDict):
     rbd_pools: list[str]  # the pools that VMs may use
     locations: list[Object]  # the failure domain of each node, as options of ceph_location
     config: Object  # Ceph's options by section
+    encrypted: bool  # the traffic of the OSDs is encrypted
     replaces_nodes: bool  # the other nodes can take over the copies of a lost one
     notes: list[str]  # sentences about copies and placement groups
 

@@ -164,6 +164,7 @@ def read(inventory: Inventory, answers: Answers, options: Options, problems: Pro
     forget_doubles(inventory)
     adoption.complete_adoption(inventory, consented=options.adopting)
     members.complete_nodes(inventory)
+    settings.complete_encryption(inventory)
     relocation.complete(inventory, options.receiving, problems)
     hosts = [*inventory.vms.values(), *inventory.nodes.values()]
     there = known_images(inventory) if inventory.answered() else None

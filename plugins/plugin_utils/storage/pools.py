@@ -398,6 +398,7 @@ class PoolPlan:
             ],
             "locations": [{"name": name, "domain": domain} for name, domain in self._domains().items()],
             "config": self._config() | settings.memory_targets(self.inventory, self.config),
+            "encrypted": bool(self.inventory.cluster("ceph_traffic_encrypted")),
             "replaces_nodes": capacity.can_replace_nodes(len(self.hosts) + len(away), sizes),
             "notes": [*self._notes(parts), *self._few_groups()],
         }

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the nodes' ceph.conf says besides the monitors: the cluster network, and options of the user. Pure.
+"""What the nodes' ceph.conf says besides the monitors: the cluster network, encryption, and the user's options. Pure.
 
 Private to the collection.
 """
@@ -14,7 +14,12 @@ from collections.abc import Iterator
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.report import option_name
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import cluster_interface, storage_interface
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import (
+    ceph_networks,
+    cluster_interface,
+    storage_interface,
+    vlans,
+)
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
     Inventory,
     Machine,
@@ -30,6 +35,26 @@ DERIVED = frozenset(
     {"fsid", "mon_host", "public_network", "cluster_network", "ms_bind_ipv4", "ms_bind_ipv6", "mon_initial_members"}
 )
 _NAME = re.compile(r"[\w./:@ -]+", re.ASCII)
+# Whether Ceph's traffic is also encrypted by default in networks that no guest can be connected to.
+ENCRYPT_EVERYWHERE = False
+
+
+def _is_open_to_guests(node: Machine) -> bool:
+    """Whether a VM can be connected to a link with the node's Ceph traffic: a bridge, its port, or a VLAN on these."""
+    declared = node.get("network_bridges") or {}
+    bridges = {*declared, *(node.facts or {}).get("bridges", [])}
+    bridged = bridges | {port for bridge in declared.values() for port in (bridge or {}).get("ports") or []}
+    links = {network.get("interface") for network in ceph_networks(node).values()}
+    links |= {vlan.get("interface") for name, vlan in vlans(node).items() if vlan and name in links}
+    return not node.get("network_storage") or not bridged.isdisjoint(links)
+
+
+def complete_encryption(inventory: Inventory) -> None:
+    """Give ceph_traffic_encrypted its default, which depends on the networks of all nodes."""
+    default = ENCRYPT_EVERYWHERE or any(map(_is_open_to_guests, inventory.nodes.values()))
+    for node in inventory.nodes.values():
+        if node.get("ceph_traffic_encrypted") is None:
+            node.vars["ceph_traffic_encrypted"] = default
 
 
 def _local_problems(node: Machine) -> Iterator[str]:

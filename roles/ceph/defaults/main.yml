@@ -8,7 +8,6 @@ ceph_osd_db_devices: []
 ceph_osds_per_device: 1
 ceph_osd_memory: 4GiB
 ceph_out_after: 600
-ceph_traffic_encrypted: false
 ceph_pools:
   vms: {}
 ceph_keys: {}

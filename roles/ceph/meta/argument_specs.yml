@@ -98,10 +98,10 @@ argument_specs:
           - A pool that is nearly full takes no new or larger disk in any case.
       ceph_traffic_encrypted:
         type: bool
-        default: false
         description:
           - Whether the traffic of the OSDs, with each other and with the VMs, is encrypted. Traffic of the monitors always is.
-          - You can change this while VMs run. An OSD applies it when it restarts, so run C(playbooks/rolling_reboot.yml) afterwards.
+          - By default, it is encrypted unless Ceph's networks have interfaces or VLANs of their own, without a bridge.
+          - You can change this while VMs run.
       ceph_copies:
         type: int
         choices: [2, 3, 4]

@@ -31,6 +31,9 @@
   ansible.builtin.import_tasks: config.yml
   when: inventory_hostname in cairn_plan.nodes
 
+- name: Encrypt the connections that are already open
+  ansible.builtin.import_tasks: encrypt.yml
+
 - name: Set up the Ceph managers
   ansible.builtin.import_tasks: mgr.yml
 

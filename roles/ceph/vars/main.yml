@@ -33,10 +33,12 @@ ceph_recovery:
   mon_osd_down_out_interval: "{{ lookup('cairn.hci.checked', 'ceph_out_after') }}"
   mon_osd_down_out_subtree_limit: "{{ cairn_plan.ceph.replaces_nodes | ternary('rack', 'host') }}"
   mon_osd_min_in_ratio: 0.5
-# It applies to new connections. Whoever doesn't know it yet accepts both modes, so those that insist on encryption can always connect.
-ceph_connections: >-
-  {{ dict(['ms_cluster_mode', 'ms_service_mode', 'ms_client_mode']
-          | product([lookup('cairn.hci.checked', 'ceph_traffic_encrypted') | ternary('secure', none)])) }}
+# Running daemons and clients use the modes for their next connection. Whoever doesn't know them yet accepts both, so their order doesn't matter.
+# Protocol 1 can't be encrypted. A daemon stops listening for it when it restarts; only the kernel's client uses it, unless it has ms_mode.
+ceph_encryption:
+  {ms_cluster_mode: secure, ms_service_mode: secure, ms_client_mode: secure, ms_bind_msgr1: false, rbd_default_map_options: ms_mode=secure}
+ceph_connections: "{{ ceph_encryption if cairn_plan.ceph.encrypted else dict(ceph_encryption | product([none])) }}"
+ceph_encrypted_mark: /etc/ceph/ceph.encrypted
 # The role monitoring passes its answers on, to clients with a certificate. By default, it would answer everybody.
 ceph_exporter: {mgr/prometheus/server_addr: 127.0.0.1}
 ceph_section_list: >-

@@ -10,20 +10,24 @@ import pytest
 from tests.unit.roles.common import evaluate
 
 OUT = "mon_osd_down_out_interval"
+V1 = "ms_bind_msgr1"
 
 
 @pytest.mark.parametrize(
-    ("replaces", "variables", "expected"),
+    ("replaces", "encrypted", "variables", "expected"),
     [
-        # As with -e ceph_traffic_encrypted=false.
-        (True, {"ceph_traffic_encrypted": "false"}, [600, "rack", None]),
-        (False, {"ceph_out_after": 3600, "ceph_traffic_encrypted": True}, [3600, "host", "secure"]),
-        (True, {"ceph_config": {"mon": {OUT: 1800}, "global": {"ms_client_mode": "crc"}}}, [1800, "rack", "crc"]),
+        (True, False, {}, [600, "rack", None, None]),
+        (False, True, {"ceph_out_after": 3600}, [3600, "host", "secure", False]),
+        (True, True, {"ceph_config": {"mon": {OUT: 1800}, "global": {V1: None}}}, [1800, "rack", "secure", None]),
     ],
 )
-def test_options(tmp_path: Path, replaces: bool, variables: dict[str, Any], expected: list[Any]) -> None:
-    plan = {"cairn_plan": {"ha": None, "ceph": {"replaces_nodes": replaces, "config": {}}}, "cairn_monitored": False}
+def test_options(
+    tmp_path: Path, replaces: bool, encrypted: bool, variables: dict[str, Any], expected: list[Any]
+) -> None:
+    ceph = {"replaces_nodes": replaces, "encrypted": encrypted, "config": {}}
+    plan = {"cairn_plan": {"ha": None, "ceph": ceph}, "cairn_monitored": False}
     sections = evaluate(tmp_path, "ceph", "ceph_section_list", plan | variables, "node1")
     found = {section["name"]: section["options"] for section in sections}
     monitors, everyone = found["mon"], found["global"]
-    assert [monitors[OUT], monitors["mon_osd_down_out_subtree_limit"], everyone["ms_client_mode"]] == expected
+    limit = monitors["mon_osd_down_out_subtree_limit"]
+    assert [monitors[OUT], limit, everyone["ms_service_mode"], everyone[V1]] == expected

@@ -208,7 +208,8 @@ def test_stored_options_and_modules_outrank_ours(theirs):
     kept = theirs.proposed()["node1"]["ceph_config"]
     assert "zabbix" not in kept["mgr"].pop("mgr_disabled_modules")
     assert kept == {
-        "global": {"ms_cluster_mode": "secure"},
+        "global": {"ms_cluster_mode": "secure"}
+        | dict.fromkeys(("ms_service_mode", "ms_bind_msgr1", "rbd_default_map_options")),
         "mon": {"mon_lease": "9", "auth_allow_insecure_global_id_reclaim": "true"},
         "mgr": {"mgr/prometheus/server_addr": "::"},
     }
@@ -337,7 +338,7 @@ def test_a_routed_address_is_named(theirs):
 
 def test_all_options_of_the_role_are_known():
     text = (ROOT / "roles/ceph/vars/main.yml").read_text()
-    names = set(re.findall(r"\b((?:mon|osd|ms|mgr|auth|paxos)[_/][\w/]+)'?[:,\]]", text))
+    names = set(re.findall(r"\b((?:mon|osd|ms|mgr|auth|paxos|rbd_default)[_/][\w/]+)'?[:,\]]", text))
     assert names - {"osd_memory_target"} == {name for names in options.OURS.values() for name in names}
     assert yaml.safe_load(text)["ceph_mgr_disabled_modules"].split() == list(options.UNLOADED)
 
