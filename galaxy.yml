@@ -47,6 +47,7 @@ build_ignore:
   - pyproject.toml
   - requirements-*
   # These need the lab or the repository's history.
+  - tests/awx.py
   - tests/changed.*
   - tests/console
   - tests/execution_environment.sh

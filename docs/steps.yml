@@ -2,6 +2,7 @@
 # The modules and filters that are only steps of our playbooks. The docs list them apart, and they promise nothing.
 module:
   - awake_node
+  - awx_job
   - benchmark_probe
   - ceph_adoption_check
   - ceph_adoption_info

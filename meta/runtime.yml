@@ -5,6 +5,7 @@ action_groups:
   all:
     - appliance_info
     - awake_node
+    - awx_job
     - balance_info
     - benchmark
     - benchmark_probe

@@ -3,6 +3,20 @@
 - name: Fail if Ansible has read only a part of the inventory
   ansible.builtin.import_playbook: steps/read.yml
 
+# Your own ssh checks these connections.
+- name: Read the host keys that jobs will trust
+  hosts: "{{ ['nodes', 'manager', 'storage_vms'] | select('in', groups) }}"
+  gather_facts: false
+  ignore_unreachable: true
+  tasks:
+    - name: Read the host keys # A new server may have no Python.
+      ansible.builtin.raw: cat /etc/ssh/ssh_host_*_key.pub
+      vars:
+        ansible_become: false
+      register: awx_read
+      changed_when: false
+      check_mode: false
+
 - name: Set up AWX for this cluster
   hosts: localhost
   connection: local
@@ -14,7 +28,15 @@
     awx_cluster: "{{ awx_name | default(awx_source | dirname | basename) }}"
     awx_owner: "{{ awx_organization | default('Default') }}"
     awx_templates: "{{ verbs | cairn.hci.job_templates(awx_cluster) }}"
-    awx_keys: "{{ awx_credentials | difference(['Container Registry', 'Source Control']) | map('regex_replace', '^', awx_cluster ~ ': ') }}"
+    awx_servers: "{{ groups['all'] | map('extract', hostvars) | selectattr('awx_read', 'defined') }}"
+    awx_known_hosts: |
+      {% for host in awx_servers %}
+      {% for key in host.awx_read.stdout | default('') | regex_findall('(?m)^(?:ssh|ecdsa)-\\S+ \\S+') %}
+      {{ host.inventory_hostname }} {{ key }}
+      {% endfor %}
+      {% endfor %}
+    awx_inputs: "{{ awx_credentials | combine({'Host keys': {'known_hosts': awx_known_hosts}}) }}"
+    awx_keys: "{{ awx_inputs | difference(['Container Registry', 'Source Control']) | map('regex_replace', '^', awx_cluster ~ ': ') }}"
     awx_mail: "{{ (awx_notification is defined) | ternary([awx_cluster ~ ': notification'], []) }}"
   tasks:
     - name: Find encrypted files
@@ -35,6 +57,15 @@
       vars:
         awx_unreadable: "{{ awx_encrypted.files | map(attribute='path') | select('search', '/(group|host)_vars/') | map('relpath', playbook_dir | dirname) }}"
 
+    - name: Name the servers whose host keys are unknown
+      ansible.builtin.debug:
+        msg: >-
+          Jobs won't trust {{ awx_silent | join(', ') }}, which did not answer with a known host key. Log in there with ssh, and run this again.
+      vars:
+        awx_silent: "{{ awx_servers | selectattr('awx_read.unreachable', 'defined') | map(attribute='inventory_hostname') }}"
+      when: awx_silent | length > 0
+      failed_when: awx_known_hosts | trim | length == 0
+
     - name: Create the organization
       awx.awx.organization:
         name: "{{ awx_owner }}"
@@ -54,14 +85,27 @@
             bmc_user: "{% raw %}{{ user }}{% endraw %}"
             bmc_password: "{% raw %}{{ password }}{% endraw %}"
 
+    - name: Create the type of credential for host keys
+      awx.awx.credential_type:
+        name: Host keys
+        description: The SSH host keys of a cluster's servers, as the variable awx_host_keys
+        kind: cloud
+        inputs:
+          fields:
+            - {id: known_hosts, label: Known hosts, type: string, multiline: true}
+          required: [known_hosts]
+        injectors:
+          extra_vars:
+            awx_host_keys: "{% raw %}{{ known_hosts }}{% endraw %}"
+
     - name: Create the credentials
       awx.awx.credential:
         name: "{{ awx_cluster }}: {{ item }}"
         organization: "{{ awx_owner }}"
         credential_type: "{{ item }}"
-        inputs: "{{ awx_credentials[item] }}"
+        inputs: "{{ awx_inputs[item] }}"
         update_secrets: "{{ awx_update_secrets | default(false) | bool }}"
-      loop: "{{ awx_credentials | list }}"
+      loop: "{{ awx_inputs | list }}"
 
     - name: Create the execution environment
       awx.awx.execution_environment:

@@ -155,7 +155,9 @@ first:
   - {what: benchmarks that a suite runs, run: ["test-night:planners"], paths: ["benchmarks/{balance,_pairs,scheduler}.py"]}
   - what: what only unit tests check
     run: [lint, types, units]
-    paths: [tests/unit, "tests/changed.*", benchmarks, inventories/example, playbooks/awx.yml, "plugins/*/{read/awx_project,job_templates}.*"]
+    paths:
+      [tests/unit, "tests/changed.*", benchmarks, inventories/example, playbooks/awx.yml, tests/awx.py,
+       "plugins/*/{awx_job,bootstrap/awx_job,common/pinned_keys,job_templates}.*"]
   - {what: a long test, run: ["test-long:200_vms"], paths: [tests/lab/second_year/test_200_vms.py]}
   - {what: a long test, run: ["test-long:growth"], paths: [tests/lab/night/test_growth.py, tests/lab/inventories/growth.yml]}
   - {what: a long test, run: ["test-long:predictions"], paths: [tests/lab/manager/test_predictions.py]}

@@ -4,17 +4,6 @@
   vars:
     _need_approval: true
 
-# AWX passes statistics on to the later jobs of a workflow: here, from the check to the run that somebody has approved.
-- name: Record which commit is checked
-  hosts: "{{ 'nodes' if ansible_check_mode and awx_project_revision is defined else [] }}"
-  gather_facts: false
-  tags: always
-  tasks:
-    - name: Record which commit is checked
-      ansible.builtin.set_stats:
-        data: {checked_revision: "{{ awx_project_revision }}"}
-      run_once: true
-
 - name: Wake the sleeping nodes
   ansible.builtin.import_playbook: wake.yml
 

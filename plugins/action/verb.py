@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-from importlib import import_module
 from typing import Any
 
 from ansible.plugins.action import ActionBase
@@ -36,10 +35,6 @@ class ActionModule(ActionBase):
     def unread(self, variables: dict[str, Any]) -> list[str]:
         """Return what Ansible has not read of the inventory. If it is whole, say which settings are missing."""
         found = unread(manager_of(variables["hostvars"]))
-        if source := self._templar.template(variables.get("awx_inventory_source")):
-            # Only here, because it takes long to import.
-            project = import_module("ansible_collections.cairn.hci.plugins.plugin_utils.read.awx_project")
-            found += project.check(str(source), self._loader)
         if not found and "awx_job_id" not in variables:
             advise()
         return found

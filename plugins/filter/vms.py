@@ -16,6 +16,7 @@ import yaml
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUTDOWN_TIMEOUT
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import Plan
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.pinned_keys import ssh_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.way import NODES, through
 from ansible_collections.cairn.hci.plugins.plugin_utils.reports.effects import all_expiring, vm_effects
@@ -82,7 +83,7 @@ def with_secrets(vms: Mapping[str, Object | None], hostvars: Mapping[str, Object
 
 def proxy_command(hostvars: Mapping[str, Mapping[str, Any]], nodes: Iterable[str]) -> str:
     """Return the argument of ssh that reaches a host through the first node that answers."""
-    ways = " || ".join(through(name, hostvars[name]) for name in list(nodes)[:NODES])
+    ways = " || ".join(through(name, hostvars[name], *ssh_options(name)) for name in list(nodes)[:NODES])
     return f"-o {shlex.quote(f'ProxyCommand=sh -c {shlex.quote(ways)}')}"
 
 

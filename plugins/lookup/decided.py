@@ -18,7 +18,9 @@ options:
     description:
       - One registered result and its key, such as V(_asked.speaker).
       - V(starting) returns the hosts for C(playbooks/steps/read.yml). After its first time, there are only any if its
-        checks would refuse, so that it costs no further task.
+        checks would refuse, so that it costs no further task. In a job of AWX, it first reads the files that
+        M(cairn.hci.awx_job) has chosen.
+      - V(awx) returns the hosts for that module.
     type: list
     elements: str
     required: true
@@ -40,6 +42,7 @@ _raw:
 from typing import Any
 
 from ansible.plugins.lookup import LookupBase
+from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import awx_job
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.context import run_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.start import reporters, start
@@ -57,9 +60,13 @@ class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Any = None, **kwargs: Any) -> list[Any]:
         """Return the values."""
         (term,), run = terms, Run(variables)
+        if term == "awx":
+            return awx_job.servers_to_ask(variables)
         if term != "starting":
             value = registered(run, *term.split(".")) or []
             return [value] if isinstance(value, str) else list(value)
+        if groups := awx_job.read_files(variables.get("hostvars")):
+            return reporters(Run({**variables, "groups": groups}))
         if registered(run, "_started", "refusing") is None:
             return reporters(run)
         return list(start(run_of(variables, self._templar))["refusing"])

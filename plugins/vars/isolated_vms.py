@@ -39,6 +39,7 @@ from ansible.inventory.host import Host
 from ansible.plugins.loader import vars_loader
 from ansible.plugins.vars import BaseVarsPlugin
 from ansible.template import Templar
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.pinned_keys import ssh_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.way import (
     FROM_POOL,
     NODES,
@@ -49,8 +50,9 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.read.way import (
 
 TEMPLATES = frozenset(("vm_nics", "network_isolated", "network_bridges"))
 LOGIN = {
-    *("ansible_host", "ansible_port", "ansible_user"),
-    *("ansible_ssh_private_key_file", "ansible_private_key_file", "ansible_ssh_common_args"),
+    f"{prefix}_{name}"
+    for prefix in ("ansible", "ansible_ssh")
+    for name in ("host", "port", "user", "private_key_file", "common_args", "host_key_checking")
 }
 
 
@@ -114,7 +116,7 @@ class VarsModule(BaseVarsPlugin):
                 bridges = mapping(written.get("network_bridges"))
                 found.pools |= {str(name) for name, options in bridges.items() if mapping(options).get("pool")}
             for node in nodes[:NODES] if found.pools else []:
-                found.logins.append(login(node.name, self.written(loader, path, node, LOGIN)))
+                found.logins.append(login(node.name, self.written(loader, path, node, LOGIN), *ssh_options(node.name)))
         return found
 
     def written(self, loader: Any, path: str, host: Host, templates: Set[str] = TEMPLATES) -> dict[str, Any]:

@@ -32,7 +32,8 @@ SILENCE = (
     ),
     (
         "host key verification failed",
-        "{where} has an unknown or changed SSH host key: {reason}; verify it, then update known_hosts.",
+        "{where} has an unknown or changed SSH host key: {reason}; verify it, then update known_hosts (for AWX: "
+        "run awx.yml again).",
     ),
     ("interpreter|python", "{where} has no usable Python: {reason}; install python3 on it."),
     (

@@ -9,7 +9,7 @@ Private to the collection.
 from __future__ import annotations
 
 import os
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from functools import cache
 from typing import Any
 
@@ -22,6 +22,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.internals.access import 
 
 # A run with a part of the inventory would do harm, so none starts without this check.
 IS_WHOLE = "check that it has read the whole inventory"
+IN_AWX = "read the inventory's files in a job of AWX"
 
 
 def manager_of(hostvars: Mapping[str, Any]) -> InventoryManager | None:
@@ -56,6 +57,24 @@ def sources_of(inventory: InventoryManager) -> list[str]:
     """The files and folders that were given with -i."""
     given = required(inventory, "_sources", IS_WHOLE)
     return [unfrackpath(one, follow=False) for one in given if one and "," not in one]
+
+
+def read_again(hostvars: Mapping[str, Any], source: str | None, without: Iterable[str]) -> dict[str, list[str]]:
+    """Replace the run's inventory with a file or folder, if one is given, except some hosts. Return the groups."""
+    inventory = required(hostvars, "_inventory", IN_AWX)
+    if source:
+        required(inventory, "_sources", IN_AWX)
+        inventory._sources = [source]
+        inventory.refresh_inventory()
+    for host in filter(None, map(inventory.hosts.get, without)):
+        required(inventory, "_inventory", IN_AWX).remove_host(host)
+    inventory.reconcile_inventory()
+    return dict(inventory.get_groups_dict())
+
+
+def set_facts(hostvars: Mapping[str, Any], host: str, facts: dict[str, Any]) -> None:
+    """Do what set_fact does, also for a host that the limit leaves out."""
+    required(hostvars, "_variable_manager", IN_AWX).set_nonpersistent_facts(host, facts)
 
 
 def folders_of(inventory: InventoryManager) -> list[str]:

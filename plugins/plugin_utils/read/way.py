@@ -12,7 +12,8 @@ import shlex
 from collections.abc import Container, Iterator, Mapping
 from typing import Any
 
-from ansible import constants
+from ansible import constants, context
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.template import trust_as_template
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
@@ -27,21 +28,27 @@ NODES = 3
 PATIENCE = 5
 
 
-def login(name: str, node: Mapping[str, Any]) -> list[str]:
-    """The ssh command for a node, with the node's own login."""
-    key = node.get("ansible_ssh_private_key_file") or node.get("ansible_private_key_file")
-    port, user = node.get("ansible_port"), node.get("ansible_user")
-    address = node.get("ansible_host") or name
-    command = ["ssh", *shlex.split(str(node.get("ansible_ssh_common_args") or "")), "-o", f"ConnectTimeout={PATIENCE}"]
-    # Ansible's connection to the host itself knows this setting.
-    command += [] if constants.HOST_KEY_CHECKING else ["-o", "StrictHostKeyChecking=no"]
+def _setting(node: Mapping[str, Any], name: str, argument: str = "") -> Any:
+    """A setting of Ansible's connection: the variable, in either spelling, or else that of the command line."""
+    given = (node.get(f"ansible_ssh_{name}"), node.get(f"ansible_{name}"), context.CLIARGS.get(argument))
+    return next((value for value in given if value not in (None, "")), None)
+
+
+def login(name: str, node: Mapping[str, Any], *first: str) -> list[str]:
+    """The ssh command for a node, with the node's own login. The options in `first` take precedence."""
+    key, user = _setting(node, "private_key_file", "private_key_file"), _setting(node, "user", "remote_user")
+    address, port = _setting(node, "host") or name, _setting(node, "port")
+    common, checking = _setting(node, "common_args", "ssh_common_args"), _setting(node, "host_key_checking")
+    command = ["ssh", *first, *shlex.split(str(common or "")), "-o", f"ConnectTimeout={PATIENCE}"]
+    if not (constants.HOST_KEY_CHECKING if checking is None else boolean(checking, strict=False)):
+        command += ["-o", "StrictHostKeyChecking=no"]
     command += [*(["-i", str(key)] if key else []), *(["-p", str(port)] if port else [])]
     return [*command, f"{user}@{address}" if user else str(address)]
 
 
-def through(name: str, node: Mapping[str, Any]) -> str:
+def through(name: str, node: Mapping[str, Any], *first: str) -> str:
     """The command that connects ssh to another host through a node."""
-    *command, destination = login(name, node)
+    *command, destination = login(name, node, *first)
     return shlex.join([*command, "-W", "[%h]:%p", destination])
 
 

@@ -19,6 +19,13 @@
     quiet: true
   when: awx_job_id is defined
 
+- name: Fail if AWX's project has changes that the manager's inventory lacks
+  ansible.builtin.fail:
+    msg: >-
+      Nothing was changed. Jobs use the manager's inventory since people have changed it, so the project's changes to
+      {{ _awx_job.unshared | join(', ') }} have no effect. Make them in the console or push them to the manager, and undo them in the project.
+  when: _awx_job.unshared | default([]) | length > 0
+
 - name: Fail if a file of the inventory is too large for the manager
   ansible.builtin.assert:
     that: manager_lacking | length == 0
@@ -54,5 +61,5 @@
     manager_name: "{{ groups['manager'] | first }}"
     manager_clone: git clone cairn@{{ hostvars[manager_name].ansible_host | default(manager_name) }}:inventory.git
     manager_for_people: Get them with 'git pull', or with '{{ manager_clone }}' if you have no clone yet.
-    manager_for_awx: Get them with '{{ manager_clone }}', push your own changes there, and copy its files to AWX's project.
+    manager_for_awx: Launch the job again.
   when: manager_is_ahead

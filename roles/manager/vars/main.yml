@@ -101,7 +101,7 @@ manager_ours: "{{ manager_inventory.files | combine(manager_pushed | dict2items 
 manager_differences: >-
   {{ manager_ours | dict2items | symmetric_difference(manager_listed | dict2items) | map(attribute='key') | unique
      | reject('match', '(.*/)?[.]') | sort }}
-# AWX must have the very same files: it can't push, so the console would undo whatever else it has.
+# A job of AWX has taken the manager's files when it began, so they only differ after a change since then.
 manager_commit_is_here: >-
   {{ manager_ignored | default(false) | bool
      or awx_job_id is not defined and lookup('ansible.builtin.pipe', 'git -C ' ~ inventory_dir | quote ~ ' merge-base --is-ancestor '

@@ -51,7 +51,7 @@ def play(tmp_path: Path) -> Play:
         if path.name != "action":
             (plugins / path.name).symlink_to(path)
     for path in (ROOT / "plugins/modules").glob("*.py"):
-        is_real = path.stem in ("verb", "cluster_move")
+        is_real = path.stem in ("verb", "cluster_move", "awx_job")
         (plugins / "action" / path.name).symlink_to(ROOT / "plugins/action" / path.name if is_real else FAKE)
 
     def run(playbook: str | list[Any], inventory: dict[str, Any], world: dict[str, Any], *options: str) -> Run:

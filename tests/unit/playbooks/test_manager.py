@@ -10,7 +10,7 @@ import pytest
 import yaml
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.archive import git_hash
 
-from tests.unit.programs import ROOT, ansible
+from tests.unit.programs import LOCAL, ROOT, ansible
 
 from .conftest import AWAY, PLAYBOOKS, Play
 from .test_lock import first_steps
@@ -112,22 +112,24 @@ def test_an_outdated_inventory_undoes_nothing(
 @pytest.mark.parametrize(
     ("job", "said"),
     [
-        ({}, "hosts.yml differ. Get them with 'git clone cairn@console:inventory.git', push your own"),
+        ({}, "hosts.yml differ. Launch the job again."),
         ({}, ""),
         ({"inventory_dir": "{{ ansible_inventory_sources[0] | dirname }}"}, "can't find the files of its"),
     ],
-    ids=["outdated", "copied", "without-files"],
+    ids=["outdated", "current", "without-files"],
 )
 def test_a_job_of_awx_undoes_nothing(
     play: Play, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, job: dict[str, str], said: str
 ) -> None:
     """Its inventory is called hosts, but the files that count are in its project. Somebody has pushed a README."""
-    project, files = tmp_path / "project", {"hosts.yml": json.dumps(HOSTS), "README": "Ours"}
+    hosts = HOSTS | {"all": {"vars": LOCAL | {"ansible_become": False}}}
+    project, files = tmp_path / "project", {"hosts.yml": json.dumps(hosts), "README": "Ours"}
     project.mkdir()
     for name, text in files.items():
         (project / name).write_text(f"{text}\n" if name in said else text)
     listed = "".join(f"{name}\t{git_hash(text.encode())}\n" for name, text in files.items())
-    (tmp_path / "runuser").write_text(f'#!/bin/sh\ncase "$*" in *ls-tree*) printf "{listed}";; *) echo 1 push;; esac\n')
+    answers = f'*ls-tree*) printf "{listed}";; *reflogs*) echo 1 push;;'
+    (tmp_path / "runuser").write_text(f'#!/bin/sh\ncase "$*" in {answers} esac\n')
     (tmp_path / "runuser").chmod(0o755)
     monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
     given = {"awx_job_id": 1, "inventory_dir": str(project), "awx_inventory_source": f"{project}/hosts.yml"} | job

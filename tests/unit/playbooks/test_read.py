@@ -107,20 +107,13 @@ def test_a_run_ends_there(tmp_path: Path, text: str, settings: str, options: lis
     assert done.stdout.count("TASK [") == 1
 
 
-@pytest.mark.parametrize(
-    ("more", "said"),
-    [
-        ("  var: {vm_memory: 2GiB}", "hosts, line 7: Ansible skips var"),
-        ("  vars: {vm_vcpus: 010}", "hosts, line 7) is read as 8"),
-    ],
-)
-def test_a_job_of_awx_checks_the_files_of_the_project(tmp_path: Path, more: str, said: str) -> None:
+def test_a_job_of_awx_checks_the_files_of_the_project(tmp_path: Path) -> None:
     """AWX hands over a script that prints what it has imported."""
     (tmp_path / "imported").write_text(
         """#!/bin/sh\necho '{"nodes": {"hosts": ["node1"]}, "_meta": {"hostvars": {}}}'"""
     )
     (tmp_path / "imported").chmod(0o700)
-    (tmp_path / "hosts").write_text(VMS + more)
+    (tmp_path / "hosts").write_text(VMS + "  var: {vm_memory: 2GiB}")
     source = f"awx_inventory_source={tmp_path}/hosts"
     done = ansible("playbook", "-i", tmp_path / "imported", ROOT / "playbooks/steps/read.yml", "-e", source)
-    assert said in " ".join(done.stdout.split())
+    assert "hosts, line 7: Ansible skips var" in " ".join(done.stdout.split())

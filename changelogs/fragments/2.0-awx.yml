@@ -1,0 +1,12 @@
+---
+breaking_changes:
+  - AWX - Jobs check the host keys of the nodes, the manager and the storage VMs. Run ``awx.yml`` again, which pins them, and give your own job
+    templates the new credential ``Host keys``. Until then, jobs refuse to run, unless the inventory sets ``ansible_host_key_checking`` for
+    these hosts.
+  - AWX - Jobs read the inventory's files, so that each variable has the same value as with ``ansible-playbook`` and in the console. Move hosts and
+    variables that you have added in AWX's web interface to these files.
+minor_changes:
+  - AWX - After a change in the console or a push to the manager, jobs fetch the manager's inventory themselves. Nobody copies its files to AWX's project.
+bugfixes:
+  - The ``ssh`` commands that reach VMs in isolated networks and address pools use the user, key and arguments of the command line, as AWX passes them,
+    and follow ``ansible_host_key_checking``.
