@@ -40,7 +40,10 @@
     bmc: "{{ first_bmc | combine({'name': inventory_hostname}) }}"
   delegate_to: "{{ (first_chosen * 2)[first_chosen.index(inventory_hostname) + 1] }}"
   register: first_tried
-  until: first_tried is failed or not first_tried.node.ha.bmc.error or first_tried.attempts > first_server.server.bmc.lan | ternary(2, 15)
+  # A password that was given is either right or wrong, and further attempts could lock the account.
+  until: >-
+    first_tried is failed or not first_tried.node.ha.bmc.error or first_tried.attempts > first_server.server.bmc.lan | ternary(2, 15)
+    or (first_given.bmc_user is defined and first_tried.node.ha.bmc.rejected | default(false))
   retries: 20
   delay: 4
   when: first_user.msg is not defined

@@ -667,6 +667,11 @@ verbs:
         type: text
         help: Such as web1.disk1. Its VM goes on without the data. Only a disk that is lost now is accepted.
         advanced: true
+      - name: bmc_fingerprint
+        title: New certificates of BMCs to accept
+        type: text
+        help: Their SHA-256 fingerprints, separated by commas. Compare each with what the BMC's own settings show.
+        advanced: true
       - *lock
 
   - name: status

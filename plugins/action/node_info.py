@@ -51,7 +51,7 @@ class ActionModule(PatientAction):
         result = self.run_patiently("node_info", args, task_vars)
         if result.get("holder"):
             return result | failure(ResourceError(run_lock.refuse(result["holder"]), code="locked"))
-        if "node" in result:
+        if "node" in result and not boolean(args.get("only_bmc", False), strict=False):
             result["node"] |= self.clock()
             # In doubt, earlier: the run then leaves a VM alone that it might have changed.
             behind = (result["node"]["clock_offset"] or 0) - (result["node"]["clock_error"] or 0)

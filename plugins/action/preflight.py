@@ -26,6 +26,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import comma_s
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import SHRINKS
 
 ANSWER = "_preflight_node"
+LOGIN = "_preflight_bmc"
 
 
 def refusal(problems: Problems) -> dict[str, Any]:
@@ -47,6 +48,14 @@ class RunProblems(Problems):
         code = (text if isinstance(text, Problem) else record_of(text)).code
         if self.only is None or host in self.only or code != SHRINKS:
             super().add(host, text)
+
+
+def answer_of(variables: Mapping[str, Any]) -> Any:
+    """What node_info has registered for a node, with the result of its later login to a BMC."""
+    answer, login = variables.get(ANSWER), (variables.get(LOGIN) or {}).get("node")
+    if not (login and answer and "node" in answer):
+        return answer
+    return {**answer, "node": {**answer["node"], "ha": {**answer["node"]["ha"], **login["ha"]}}}
 
 
 class ActionModule(ActionBase):
@@ -107,7 +116,7 @@ class ActionModule(ActionBase):
         """Return what node_info has registered for each node, in the play or outside of it."""
         others = {entry.get("_preflight_other"): entry for entry in self._task.args.get("others") or []}
         # A result has no templates, and Ansible would take long to find that out.
-        own = {name: HostVariables(hostvars, name).written.get(ANSWER) for name in groups.get("nodes", [])}
+        own = {name: answer_of(HostVariables(hostvars, name).written) for name in groups.get("nodes", [])}
         return others | {name: answer or others.get(name) for name, answer in own.items()}
 
     def fetch(self, variables: dict[str, Any], urls: list[str]) -> dict[str, str]:

@@ -17,7 +17,7 @@ options:
   _terms:
     description:
       - The names of the options, out of V(packages), V(release_packages), V(repositories), V(osd_devices),
-        V(osd_db_devices), V(pool_devices), V(mirror) and V(bmc).
+        V(osd_db_devices), V(pool_devices), V(mirror), V(bmc) and V(bmc_fingerprint).
     type: list
     elements: str
     required: true
@@ -51,7 +51,7 @@ from typing import Any
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import declares_ceph
-from ansible_collections.cairn.hci.plugins.plugin_utils.read import node_options
+from ansible_collections.cairn.hci.plugins.plugin_utils.read import bmc_pins, node_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.checked import checked
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables
 
@@ -85,10 +85,20 @@ class LookupModule(LookupBase):
             "pool_devices": lambda: node_options.pool_devices(reader(node)),
             "mirror": lambda: node_options.mirror(reader(node)),
             "bmc": lambda: node_options.bmc(node, ring(), reader),
+            "bmc_fingerprint": lambda: self.fingerprint(variables, node_options.bmc(node, ring(), reader) or {}),
         }
         if unknown := [name for name in terms if name not in options]:
             raise AnsibleLookupError(f"{unknown[0]} is not an option of this lookup; choose from {', '.join(options)}.")
         return [options[name]() for name in terms]
+
+    def fingerprint(self, variables: Any, bmc: dict[str, Any]) -> str:
+        """Return the certificate that this node may log in to, after all nodes have reported their pins."""
+        hosts = [HostVariables(variables["hostvars"], name).written for name in variables["groups"]["nodes"]]
+        answers = [*(one.get("_preflight_node") for one in hosts), *variables["_preflight_others"].get("results", [])]
+        devices = bmc_pins.redfish_devices(one["node"]["ha"] for one in answers if one and "node" in one)
+        shown = variables["_preflight_node"]["node"]["ha"]["bmc"]["certificate"]
+        accepted = str(self._templar.template(variables.get("bmc_fingerprint")) or "")
+        return bmc_pins.trusted(shown, bmc_pins.pins(bmc["name"], bmc, devices), accepted)
 
     def is_monitored(self, variables: Any) -> bool:
         """Return what the role cairn has as cairn_monitored."""

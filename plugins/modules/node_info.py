@@ -78,7 +78,13 @@ options:
         type: str
         choices: [operator, administrator]
         default: operator
-      verify: {description: Whether to verify the certificate of the BMC., type: bool, default: false}
+      verify: {description: Whether the server must trust the certificate of the BMC., type: bool, default: false}
+      fingerprint:
+        description:
+          - SHA-256 of the only certificate that gets the password, as C(ha.bmc.certificate) shows it.
+          - Without this or O(bmc.verify), the module doesn't log in to Redfish, and only returns that.
+        type: str
+        version_added: 2.0.0
       system:
         description: ID of the server's system, if Redfish lists several.
         type: str
@@ -98,6 +104,11 @@ options:
     description: Whether to return the sizes of all RBD images, if the server can access its Ceph cluster.
     type: bool
     default: false
+  only_bmc:
+    description: Whether to return only the result for O(bmc). That takes no lock.
+    type: bool
+    default: false
+    version_added: 2.0.0
   only_vms:
     description: Whether to return only the domains and what O(images) adds. That is quick, and takes no lock.
     type: bool
@@ -364,6 +375,7 @@ BMC: Object = {
     "password": {"type": "str", "required": True, "no_log": True},
     "privilege": {"type": "str", "choices": ["operator", "administrator"], "default": "operator"},
     "verify": {"type": "bool", "default": False},
+    "fingerprint": {"type": "str"},
     "system": {"type": "str"},
     "timeout": {"type": "int"},
 }
@@ -383,6 +395,7 @@ OPTIONS: Object = {
     "bmc": {"type": "dict", "options": BMC},
     "mirror": {"type": "dict", "options": MIRROR},
     "images": {"type": "bool", "default": False},
+    "only_bmc": {"type": "bool", "default": False},
     "only_vms": {"type": "bool", "default": False},
     "updates": {"type": "bool", "default": False},
     "lock": {"type": "bool", "default": False},

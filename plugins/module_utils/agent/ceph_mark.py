@@ -90,10 +90,9 @@ class Blocklist:
         A storage VM isn't blocklisted: it has no clients that write to disks, and so its OSDs can return by themselves.
         """
         block = {"prefix": "osd blocklist", "blocklistop": "add", "addr": entry(address), "expire": FOR_EVER}
-        ids = self._osds_at(daemons) if daemons else []
         with ThreadPoolExecutor() as pool:
             first = pool.submit(self._ask, **block)
-            self._mark_down(ids)
+            self.give_up(daemons)
             first.result()
 
     def lift(self, address: str) -> None:
@@ -102,13 +101,10 @@ class Blocklist:
 
     def give_up(self, daemons: Collection[str]) -> None:
         """Mark OSDs dead."""
-        self._mark_down(self._osds_at(daemons))
+        if daemons and (ids := self._osds_at(daemons)):
+            self._ask(prefix="osd down", ids=ids, definitely_dead=True)
 
     def _osds_at(self, addresses: Collection[str]) -> list[str]:
         """The OSDs of a node and its storage VM that are still marked up."""
         hosts, osds = {entry(one).rpartition(":")[0] for one in addresses}, self._ask(prefix="osd dump")["osds"]
         return [str(osd["osd"]) for osd in osds if osd["up"] and osd["public_addr"].rpartition(":")[0] in hosts]
-
-    def _mark_down(self, ids: list[str]) -> None:
-        if ids:
-            self._ask(prefix="osd down", ids=ids, definitely_dead=True)

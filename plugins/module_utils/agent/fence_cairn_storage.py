@@ -77,10 +77,18 @@ def bypass(nodes: Collection[str]) -> None:
 def fence(node: str, patience: float, *, alone: bool) -> None:
     """Cut a node off, unless it comes back in time. `alone` says that no other device follows in this level."""
     own = settings()["nodes"][node]
-    osds, suspect = [] if external_settings() else own["osds"], Suspect(node, patience)
+    osds = [] if external_settings() else own["osds"]
+    # The BMC is asked while the monitors elect.
+    suspect = None if alone else Suspect(node, patience)
     with marks(PATIENCE) as fences:
-        # Otherwise an earlier attempt has decided, and the node's guests are lost anyway.
-        if not fences.marked(own["storage"]):
+        # Then an earlier attempt has decided, and the node's guests are lost anyway.
+        marked = fences.marked(own["storage"])
+        if marked and alone:
+            # VMs wait for this, right after the level with the BMC. A second mark would take the monitors a round.
+            fences.give_up(osds)
+            return
+        suspect = suspect or Suspect(node, patience)
+        if not marked:
             # The level without the BMC leaves the waiting to the next attempt, which can also switch the node off.
             suspect.wait(patient=not (alone and suspect.power.known))
         fences.mark(own["storage"], osds)

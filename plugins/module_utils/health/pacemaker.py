@@ -100,16 +100,37 @@ def fence_problems(devices: Iterable[Object], resources: Mapping[str, Object]) -
     """Fence devices that don't work. Pacemaker itself implements the watchdog's, so it is not a running resource."""
     for device in devices:
         name = device["id"]
-        if device["agent"] != "fence_watchdog" and resources.get(name, {}).get("role") != "Started":
+        if changed := certificate_problem(name.removeprefix(BMC), resources):
+            yield changed
+        elif device["agent"] != "fence_watchdog" and resources.get(name, {}).get("role") != "Started":
             code, about = ("bmc", name.removeprefix(BMC)) if name.startswith(BMC) else ("unfenced", "")
             yield problem(code, f"The fence device {name} does not work; see 'crm_mon -1'.", about)
 
 
-def fencing_problems(name: str, ways: Sequence[str], *, bmc_fails: bool) -> Iterator[Problem]:
+def acceptance(shown: str, all_shown: Iterable[str]) -> str:
+    """How to accept the new certificate of a BMC. The command names those of all BMCs, or it would fail on the next."""
+    command = f"ansible-playbook playbooks/site.yml -e bmc_fingerprint={','.join(sorted(set(all_shown)))}"
+    return f"If the BMC's own settings show the SHA-256 fingerprint {shown}, accept it: {command}"
+
+
+def certificate_problem(name: str, resources: Mapping[str, Object]) -> Problem | None:
+    """The problem of a node whose BMC shows another certificate than the pinned one."""
+    if not (shown := resources.get(f"{BMC}{name}", {}).get("certificate")):
+        return None
+    remedy = acceptance(shown, (one["certificate"] for one in resources.values() if one.get("certificate")))
+    text = f"The BMC of {name} has a new certificate, so it gets no password and can't fence the node. {remedy}"
+    return problem("bmc", text, name, page="setup/fencing#certificates")
+
+
+def fencing_problems(
+    name: str, ways: Sequence[str], resources: Mapping[str, Object], *, bmc_fails: bool
+) -> Iterator[Problem]:
     """A node that can't be fenced as it should. Its `ways` are those that work: bmc, storage or watchdog."""
+    if changed := certificate_problem(name, resources):
+        yield changed
     if not ways:
         yield problem("unfenced", f"{name} can't be fenced now. If it is lost, its VMs stay off.", name)
-    elif bmc_fails:
+    elif bmc_fails and not changed:
         rest = " and ".join(WAYS.get(one, one) for one in ways)
         yield problem("bmc", f"The BMC of {name} does not answer, so only {rest} can fence it.", name)
 
@@ -120,7 +141,7 @@ def level_problems(ha: Object) -> Iterator[Problem]:
         if ha["nodes"].get(name, {}).get("online"):
             failed = {one for devices in levels for one in devices if not can_fence(one, ha)}
             ways = [one[-1].removeprefix("fence-").partition("-")[0] for one in levels if failed.isdisjoint(one)]
-            yield from fencing_problems(name, ways, bmc_fails=f"{BMC}{name}" in failed)
+            yield from fencing_problems(name, ways, ha["resources"], bmc_fails=f"{BMC}{name}" in failed)
 
 
 def can_fence(device: str, ha: Object) -> bool:

@@ -132,7 +132,7 @@ def facts(params: Object) -> Object:
         **describe_osd_devices(params, pci_devices),
         **cluster_facts(params, ceph["monitors"], thorough=thorough),
         **libvirt_report.libvirt(processor["domain_type"]),
-        "ha": ha(params["bmc"]),
+        "ha": pacemaker_report.report() | {"bmc": tested(params["bmc"])},
         "files": managed.files(params["digest_key"]) if params["digest_key"] else None,
         "library": library.installed(),
         "links": links.report() if thorough else None,
@@ -152,13 +152,12 @@ def vm_facts(params: Object) -> Object:
     return {**of_cluster, "pools": pools.report(), "domains": found["domains"], "locked_by": node_lock.current_holder()}
 
 
-def ha(bmc: Object | None) -> Object:
-    """Return the state of the HA cluster, and the result of testing another node's BMC."""
-    report = pacemaker_report.report()
+def tested(bmc: Object | None) -> Object | None:
+    """Return the result of testing another node's BMC."""
     if bmc is None:
-        return report | {"bmc": None}
+        return None
     port = bmc["port"] or {"ipmi": 623, "redfish": 443}[bmc["type"]]
-    return report | {"bmc": {"name": bmc["name"], **node_bmc.check(bmc | {"port": port})}}
+    return {"name": bmc["name"], **node_bmc.check(bmc | {"port": port})}
 
 
 def refusal(run: Object | None) -> Object | None:
@@ -171,6 +170,8 @@ def look(params: Object, _check_mode: bool) -> Object:
     """Return the result of node_info."""
     if params["only_vms"]:
         return {"changed": False, "node": vm_facts(params)}
+    if params["only_bmc"]:
+        return {"changed": False, "node": {"ha": {"bmc": tested(params["bmc"])}}}
     run = params["run"] if node_lock.is_lockable() else None
     if refused := refusal(run):
         return refused

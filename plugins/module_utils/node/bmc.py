@@ -23,7 +23,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.node.redfish import (
     REFUSED,
     RESETS,
     SILENT,
+    TRUSTED,
     BmcError,
+    OtherCertificate,
     Redfish,
     field,
     power_state,
@@ -47,6 +49,8 @@ TOO_HIGH = {0x09, 0x0A}
 NO_RESOURCES = 0x01
 # The longest user name and password of IPMI 2.0, in bytes.
 LONGEST = {"user": 16, "password": 20}
+# No certificate has this fingerprint.
+NOT_PINNED = "none"
 BUSY = "has no free session, because other programs hold them all"
 NO_SUITE = "supports neither cipher suite 17 nor 3"
 UNPRIVILEGED = "does not grant the user the privilege {}"
@@ -115,20 +119,27 @@ def check_ipmi(bmc: Object, seconds: float) -> Object:
 
 
 def check_redfish(bmc: Object, seconds: float) -> Object:
-    """Take the fence agent's steps, except for the reset. Return what is wrong, or the `uuid` of the system."""
-    login, verify = (bmc["user"], bmc["password"]), bool(bmc.get("verify"))
+    """Take the fence agent's steps, except for the reset. Return what is wrong, or `uuid` and `link` of the system.
+
+    A `certificate` that is not trusted gets no password, and its fingerprint is returned instead.
+    """
+    login, pin = (bmc["user"], bmc["password"]), TRUSTED if bmc.get("verify") else bmc.get("fingerprint") or NOT_PINNED
     try:
-        with closing(Redfish(bmc["address"], bmc["port"], login, verify=verify, seconds=seconds)) as service:
-            system = service.get(service.find(bmc.get("system")))
+        with closing(Redfish(bmc["address"], bmc["port"], login, pin=pin, seconds=seconds)) as service:
+            link, system = service.system(bmc.get("system"), None)
             power_state(system)
             for state in RESETS:
                 service.reset_for(system, state)
+    except OtherCertificate as error:
+        return {"error": None if pin == NOT_PINNED else str(error), "cipher": None, "certificate": error.fingerprint}
     except BmcError as error:
         return {"error": str(error), "cipher": None}
-    return {"error": None, "cipher": None, "uuid": str(field(system, "UUID") or "").lower()}
+    uuid = str(field(system, "UUID") or "").lower()
+    return {"error": None, "cipher": None, "uuid": uuid, "link": link, "fingerprint": pin}
 
 
 def check(bmc: Object) -> Object:
     """Check a BMC: `error` is None if it can be used, `cipher` is the IPMI cipher suite."""
     seconds = min(max(bmc.get("timeout") or PATIENCE, LEAST), MOST)
-    return (check_redfish if bmc.get("type") == "redfish" else check_ipmi)(bmc, seconds)
+    found = (check_redfish if bmc.get("type") == "redfish" else check_ipmi)(bmc, seconds)
+    return found | ({"rejected": True} if found["error"] == REFUSED else {})

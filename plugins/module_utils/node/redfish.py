@@ -12,6 +12,7 @@ Private to the collection.
 from __future__ import annotations
 
 import base64
+import hashlib
 import json
 import ssl
 import time
@@ -24,14 +25,34 @@ SYSTEMS = "/redfish/v1/Systems"
 # The reset types that lead to each state, the best first. A node that hangs ignores every way off but ForceOff.
 RESETS = {"off": ("ForceOff",), "on": ("On", "ForceOn", "PushPowerButton")}
 REDIRECTS, MOST_REDIRECTS = {301, 302, 307, 308}, 3
-# Seconds until a reset without effect is given up, and between two looks.
-EFFECT, LOOK = 20.0, 0.25
+# The answers that only say that the BMC is busy.
+BUSY = {408, 429, 502, 503, 504}
 SILENT = "does not answer"
 REFUSED = "rejects the user or password"
+NOT_THE_PINNED = "has another certificate than the pinned one"
+# What a BMC may have in place of a pinned fingerprint: a certificate that this node trusts, or any.
+TRUSTED = ""
+UNCHECKED = "unchecked"
 
 
 class BmcError(Exception):
     """Why a BMC can't be used; the text continues a sentence about the BMC."""
+
+
+class LoginRejected(BmcError):
+    """The BMC doesn't accept the user or the password. Further attempts could lock the account."""
+
+
+class Declined(BmcError):
+    """The BMC has accepted the login, and answered a request with an error."""
+
+
+class OtherCertificate(BmcError):
+    """The BMC shows a certificate with another `fingerprint` than the pinned one. Nothing was sent to it."""
+
+    def __init__(self, fingerprint: str) -> None:
+        super().__init__(f"{NOT_THE_PINNED}, with the fingerprint {fingerprint}")
+        self.fingerprint = fingerprint
 
 
 def field(document: Any, *keys: str) -> Any:
@@ -63,14 +84,14 @@ def power_state(system: Any) -> str:
 class Redfish:
     """A connection to a BMC, never through a proxy. All its requests together may take `seconds`."""
 
-    def __init__(self, address: str, port: int, login: tuple[str, str], *, verify: bool, seconds: float) -> None:
-        """Without `verify`, any certificate is accepted."""
-        context = ssl.create_default_context()
+    def __init__(self, address: str, port: int, login: tuple[str, str], *, pin: str, seconds: float) -> None:
+        """`pin` is the SHA-256 of the only certificate that gets the password, as openssl shows it."""
+        context = ssl.create_default_context() if pin == TRUSTED else ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         # Python 3.13 would insist on extensions that the certificates of most BMCs lack.
         context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-        if not verify:
+        if pin != TRUSTED:
             context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-        self.address, self.port, self.context = address.strip("[]"), port, context
+        self.address, self.port, self.context, self.pin = address.strip("[]"), port, context, pin
         self.connection: HTTPSConnection | None = None
         self.token = base64.b64encode(":".join(login).encode()).decode()
         self.end = time.monotonic() + seconds
@@ -80,18 +101,28 @@ class Redfish:
         if self.connection:
             self.connection.close()
 
+    def connected(self) -> HTTPSConnection:
+        """Return an open connection. The certificate of each new one is checked before anything is sent."""
+        self.connection = self.connection or HTTPSConnection(self.address, self.port, context=self.context)
+        self.connection.timeout = max(self.end - time.monotonic(), 0.1)
+        if not self.connection.sock:
+            self.connection.connect()
+            shown = hashlib.sha256(self.connection.sock.getpeercert(binary_form=True)).digest().hex(":").upper()
+            if self.pin not in {TRUSTED, UNCHECKED, shown}:
+                self.close()
+                raise OtherCertificate(shown)
+        self.connection.sock.settimeout(self.connection.timeout)
+        return self.connection
+
     def exchange(self, link: str, body: str | None) -> tuple[int, str, str | None, bytes]:
         """Send one request; return the answer's status, reason, location and body."""
         headers = {"Authorization": f"Basic {self.token}", "Accept": "application/json", "OData-Version": "4.0"}
         headers |= {"Content-Type": "application/json"} if body else {}
-        self.connection = self.connection or HTTPSConnection(self.address, self.port, context=self.context)
-        self.connection.timeout = max(self.end - time.monotonic(), 0.1)
-        if self.connection.sock:
-            self.connection.sock.settimeout(self.connection.timeout)
+        connection = self.connected()
         # A link's host is ignored, so the password goes to this BMC alone.
         target = urlsplit(link)._replace(scheme="", netloc="", fragment="").geturl()
-        self.connection.request("POST" if body else "GET", target, body and body.encode(), headers)
-        answer = self.connection.getresponse()
+        connection.request("POST" if body else "GET", target, body and body.encode(), headers)
+        answer = connection.getresponse()
         return answer.status, answer.reason, answer.getheader("Location"), answer.read()
 
     def request(self, link: str, body: str | None = None) -> bytes:
@@ -112,8 +143,10 @@ class Redfish:
                 link = location
             elif status == 403 and body:
                 raise BmcError("does not let the user switch the power")
+            elif status in {401, 403}:
+                raise LoginRejected(REFUSED)
             elif status >= 300:
-                raise BmcError(REFUSED if status in {401, 403} else f"answers {status} {reason}")
+                raise (BmcError if status in BUSY else Declined)(f"answers {status} {reason}")
             else:
                 return content
         raise BmcError("keeps redirecting its clients")
@@ -148,6 +181,15 @@ class Redfish:
             raise BmcError(f"has several systems ({', '.join(systems)}), and ha_bmc.system doesn't say which is meant")
         return systems[system_id(wanted)] if wanted else next(iter(systems.values()))
 
+    def system(self, wanted: str | None, link: str | None) -> tuple[str, Any]:
+        """Return the link of a system, and the system. With the `link` of an earlier search, that is one request."""
+        if link:
+            # New firmware may have other links.
+            with suppress(Declined):
+                return link, self.get(link)
+        link = self.find(wanted)
+        return link, self.get(link)
+
     def reset_for(self, system: Any, state: str) -> tuple[str, str]:
         """Return the link and the reset type that bring a system into a state."""
         action = field(system, "Actions", "#ComputerSystem.Reset")
@@ -163,15 +205,20 @@ class Redfish:
             if kind in allowed or not allowed:
                 return target, kind
         offered = ", ".join(map(str, allowed))
-        raise BmcError(f"can't switch the server {state}: it has the reset types {offered}, not {RESETS[state][0]}")
+        # Some BMCs only list what would change the state.
+        refusal = Declined if power_state(system) == state else BmcError
+        raise refusal(f"can't switch the server {state}: it has the reset types {offered}, not {RESETS[state][0]}")
 
-    def switch(self, link: str, state: str) -> None:
-        """Power a system on or off, and wait a while for the effect, so that nobody presses the button twice."""
-        system = self.get(link)
-        if power_state(system) == state:
-            return
-        target, kind = self.reset_for(system, state)
-        self.request(target, json.dumps({"ResetType": kind}))
-        end = min(self.end, time.monotonic() + EFFECT)
-        while power_state(self.get(link)) != state and time.monotonic() < end:
-            time.sleep(LOOK)
+    def switch(self, system: Any, state: str) -> bool:
+        """Tell the BMC to power a system on or off; return False if it declines.
+
+        Off is always sent, because some BMCs call each state that they don't know Off. On may be a press of the button.
+        """
+        if power_state(system) == state == "on":
+            return False
+        try:
+            target, kind = self.reset_for(system, state)
+            self.request(target, json.dumps({"ResetType": kind}))
+        except Declined:
+            return False
+        return True

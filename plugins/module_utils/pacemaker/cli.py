@@ -202,6 +202,11 @@ def resources(shown: ET.Element) -> dict[str, Object]:
     for name, works in _ignored(shown).items():
         if not works:
             found[name]["role"] = "Stopped"
+            for node in found[name]["nodes"]:
+                # What fence_cairn_bmc was shown there in place of the pinned certificate.
+                path = f"node_attributes/node[@name='{node}']/attribute[@name='cairn-certificate-{name}']"
+                if (attribute := shown.find(path)) is not None:
+                    found[name]["certificate"] = attribute.get("value")
     for vm, node in held_vms(shown).items():
         found[resource_id(vm)] |= {"role": "Started", "nodes": [node], "blocked": False, "failed": False}
     return found

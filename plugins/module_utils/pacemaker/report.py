@@ -19,7 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.command import output
 from ansible_collections.cairn.hci.plugins.module_utils.node import causes
 from ansible_collections.cairn.hci.plugins.module_utils.node.system import read_text, softdog, watchdogs
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import sleep
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import VM
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import BMC, VM
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 ROOT = Path("/")
@@ -127,6 +127,20 @@ def _ipc_buffer(root: Path) -> int | None:
     return None
 
 
+def redfish_devices(root: Path) -> dict[str, dict[str, str]]:
+    """Return the parameters of each node's fence device for Redfish, from the CIB on disk: Pacemaker may be stopped."""
+    text = read_text(root / "var/lib/pacemaker/cib/cib.xml")
+    if 'value="redfish"' not in text:
+        return {}
+    found = {
+        one.get("id", "").removeprefix(BMC): {
+            pair.get("name", ""): pair.get("value", "") for pair in one.iterfind("instance_attributes/nvpair")
+        }
+        for one in ET.fromstring(text).iterfind("configuration/resources/primitive[@type='fence_cairn_bmc']")
+    }
+    return {name: device for name, device in found.items() if device.get("protocol") == "redfish"}
+
+
 def report(root: Path = ROOT) -> Object:
     """Return the nodes known here, the daemons running here, the installed services, and the watchdogs.
 
@@ -139,6 +153,7 @@ def report(root: Path = ROOT) -> Object:
         "settings": written.get("nodes", {}),
         "pool": written.get("pool"),
         "peers": peers(shown),
+        "redfish": redfish_devices(root),
         "vm_count": sum(one.get("id", "").startswith(VM) for one in shown.iterfind("resources/resource")),
         "ipc_buffer": _ipc_buffer(root),
         "running": alive("run/corosync.pid", root),

@@ -16,7 +16,7 @@ from xml.etree.ElementTree import Element
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import run, start
 from ansible_collections.cairn.hci.plugins.module_utils.node import bmc as node_bmc
-from ansible_collections.cairn.hci.plugins.module_utils.node.redfish import REFUSED, SILENT
+from ansible_collections.cairn.hci.plugins.module_utils.node.redfish import NOT_THE_PINNED, REFUSED, SILENT
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import WARNING, failed, held, record
@@ -28,6 +28,7 @@ GET_SYSTEM_GUID = ("raw", "0x06", "0x37")
 REMEDIES = {
     REFUSED: ("bmc_password", "Correct user and password in ha_bmc of {node}, or in the BMC, and run site.yml."),
     SILENT: ("bmc_silent", "Check its cable and address, and that {asker} may reach its network."),
+    NOT_THE_PINNED: ("bmc_certificate", "Run site.yml, which shows the command that accepts it."),
 }
 UNUSABLE = ("bmc_unusable", "Change that in the BMC; see docs/handbook/setup/fencing.md.")
 
@@ -62,7 +63,8 @@ def login_of(device: Mapping[str, str]) -> Object:
         "user": device["username"],
         "password": run(device["password_script"]).removesuffix("\n"),
         "privilege": device.get("privlvl", "operator"),
-        "verify": "ssl_insecure" not in device,
+        "verify": "fingerprint" not in device,
+        "fingerprint": device.get("fingerprint"),
         "system": device.get("system"),
         "timeout": int(device["patience"]),
     }
@@ -80,7 +82,8 @@ def system_guid(login: Object, cipher: str) -> str:
 def probe_bmc(node: str, declared: Object) -> Object:
     """Log in to a node's BMC as the cluster would, and as the inventory says if that differs."""
     device = fence_device(cli.query(), node)
-    if not device:
+    # A device that accepts any certificate is from before the first site.yml that pins it.
+    if not device or "ssl_insecure" in device:
         return {"node": node, "address": declared["address"], "applied": False}
     login = login_of(device)
     answer = node_bmc.check(login)

@@ -155,7 +155,7 @@ def switch_off(node: str) -> None:
     """Switch a node off and on again. If that fails, raise Fault, but only once it is clear what the BMC has done."""
     device = fence_device(cli.query(), node)
     # The agent powers the node on again by itself, unless it fails.
-    if not (why := run_agent(device | {"off_seconds": str(OFF_SECONDS)}, "off")):
+    if not (why := run_agent(device | {"off_seconds": str(OFF_SECONDS), "optional": "0"}, "off")):
         return
     if wait(lambda: not is_online(node), LATE_SECONDS, pause=1):
         run_agent(device, "on")

@@ -11,6 +11,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from ansible_collections.cairn.hci.plugins.module_utils.health.pacemaker import acceptance
 from ansible_collections.cairn.hci.plugins.module_utils.node.redfish import system_id
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
@@ -34,7 +35,9 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import (
     full_members,
     levels,
     node_ids,
+    pinned,
     protected,
+    tested_bmcs,
     watchdog,
 )
 
@@ -182,10 +185,11 @@ def _no_fence(node: Machine, inventory: Inventory, remote: bool) -> str:
 
 def _check_bmcs(inventory: Inventory, problems: Problems) -> None:
     """Check that each BMC can be used, and switches its own node. Each node has tested the BMC of another one."""
-    tested = {one["name"]: one for node in inventory.nodes.values() if (one := node.ha.get("bmc"))}
+    tested = inventory.once(tested_bmcs)
     bmcs = [(node.name, node.get("ha_bmc")) for node in inventory.nodes.values() if node.get("ha_bmc")]
+    _check_certificates(inventory, problems)
     for name, bmc in bmcs:
-        if error := tested.get(name, {}).get("error"):
+        if "certificate" not in tested.get(name, {}) and (error := tested.get(name, {}).get("error")):
             problems.add(
                 name,
                 mistake(
@@ -203,6 +207,22 @@ def _check_bmcs(inventory: Inventory, problems: Problems) -> None:
                 mistake("ha_bmc", "ha_bmc.system: IPMI can't choose a system; set type: redfish, or remove system."),
             )
     check_once(((name, _place(bmc)) for name, bmc in bmcs if bmc["address"]), "ha_bmc", problems)
+
+
+def _check_certificates(inventory: Inventory, problems: Problems) -> None:
+    """Refuse a certificate of a BMC that has changed, and name each one that gets pinned."""
+    tested = inventory.once(tested_bmcs)
+    shown = {name: one.get("fingerprint") or one.get("certificate") for name, one in tested.items()}
+    nodes = [node for name, node in inventory.nodes.items() if shown.get(name) and node.get("ha_bmc")]
+    new = {node.name: str(shown[node.name]) for node in nodes if shown[node.name] not in pinned(node, inventory)}
+    for name, fingerprint in new.items():
+        node = inventory.nodes[name]
+        place = _place(node.get("ha_bmc"))
+        if "certificate" in tested[name] and pinned(node, inventory):
+            text = f"ha_bmc: {place} has a new certificate, so it gets no password."
+            problems.add(name, mistake("ha_bmc", f"{text} {acceptance(fingerprint, new.values())}"))
+        else:
+            problems.warn(name, f"site.yml pins the certificate of {place}, with the fingerprint {fingerprint}.")
 
 
 def _other_owner(bmc: Object, inventory: Inventory) -> str | None:

@@ -21,6 +21,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import FencingPlan, HaPlan
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.votes import indispensable, spread_votes
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha import ups
+from ansible_collections.cairn.hci.plugins.plugin_utils.read import bmc_pins
 
 STORAGE = "fence-storage"
 # The only name that pacemaker-fenced accepts for a watchdog (its daemons/fenced/fenced_commands.c).
@@ -28,8 +29,10 @@ WATCHDOG = "watchdog"
 PORTS = {"ipmi": 623, "redfish": 443}
 # Default timeout of a BMC in seconds.
 BMC_TIMEOUT = 20
-# Seconds that VMs wait for a BMC if the node can also be fenced without it: the price of a dead one.
+# Seconds that VMs wait for a BMC before they wait for the watchdog, if nobody can have noticed that it is dead.
 BMC_WAIT = {"ipmi": 5, "redfish": 15}
+# Seconds of a node's silence in which that is noticed (DEAD in agent/silence.py).
+DEAD_BMC_SECONDS = 4
 # Seconds between the agent's timeout and Pacemaker's.
 MARGIN = 2
 # Milliseconds added to Corosync's token timeout for each member beyond the third: the token visits them all.
@@ -183,32 +186,54 @@ def limited(seconds: int) -> Object:
     return {f"pcmk_{action}_timeout": f"{seconds}s" for action in ("off", "reboot")} | {"pcmk_action_limit": "-1"}
 
 
-def cipher(name: str, inventory: Inventory) -> str:
-    """The cipher suite of a node's BMC, as found by another node; ipmitool needs 14 s to find it."""
-    return str(inventory.once(_ciphers).get(name, CIPHER))
+def tested_bmcs(inventory: Inventory) -> dict[str, Object]:
+    """What another node has found out about the BMC of each node."""
+    return {one.get("name"): one for node in reversed(inventory.nodes.values()) if (one := node.ha.get("bmc"))}
 
 
-def _ciphers(inventory: Inventory) -> dict[str | None, object]:
-    """The cipher suite of each BMC, from the first node that has found one."""
-    reports = (node.ha.get("bmc") or {} for node in reversed(inventory.nodes.values()))
-    return {bmc.get("name"): bmc["cipher"] for bmc in reports if bmc.get("cipher")}
+def redfish_devices(inventory: Inventory) -> dict[str, dict[str, str]]:
+    """The fence devices for Redfish that the cluster has now, by node."""
+    return bmc_pins.redfish_devices(node.ha for node in inventory.nodes.values())
 
 
-def bmc_device(node: Machine, inventory: Inventory, chain: list[list[str]]) -> Object:
-    """The fence device of a node's BMC.
+def pinned(node: Machine, inventory: Inventory) -> list[str]:
+    """The certificates that the cluster has pinned for a node's BMC."""
+    return bmc_pins.pins(node.name, node.get("ha_bmc"), inventory.once(redfish_devices))
+
+
+def redfish_parameters(node: Machine, inventory: Inventory) -> Object:
+    """Whom the agent trusts, and which system it switches. Without a pin, it needs a certificate that nodes trust."""
+    bmc, tested = node.get("ha_bmc"), inventory.once(tested_bmcs).get(node.name, {})
+    now = inventory.once(redfish_devices).get(node.name, {})
+    same = (now.get("ip"), now.get("system")) == (bmc["address"], bmc["system"] or None)
+    found = {"system": bmc["system"], "link": tested.get("link") or (same and now.get("link"))}
+    if not bmc["verify"]:
+        # Nodes that this run leaves out may have an agent that knows no pins.
+        unpinned = inventory.limited and "ssl_insecure" in now
+        pin = tested.get("fingerprint") or next(iter(pinned(node, inventory)), tested.get("certificate"))
+        found |= {"ssl_insecure": "1"} if unpinned else {"fingerprint": pin}
+    return {name: value for name, value in found.items() if value}
+
+
+def bmc_device(node: Machine, inventory: Inventory, chain: list[list[str]], waits: float) -> Object:
+    """The fence device of a node's BMC. The fence at the storage `waits` so many seconds for a silent member.
 
     If it is the last resort, Pacemaker waits until it fails, and tries again. Otherwise Pacemaker stops waiting
-    earlier, and the agent carries on alone.
+    earlier, and the agent carries on alone. A BMC that answers gets as long as the watchdog would take.
     """
     bmc, last = node.get("ha_bmc"), len(chain) == 1
     patience = bmc["timeout"] or BMC_TIMEOUT
-    wait = patience + MARGIN if last else min(patience, BMC_WAIT[bmc["type"]])
+    answers = waits > DEAD_BMC_SECONDS and [STORAGE, WATCHDOG] in chain and node.name in inventory.once(node_ids)
+    most = 2 * watchdog_seconds(inventory) if answers else BMC_WAIT[bmc["type"]]
+    wait = patience + MARGIN if last else min(patience, most)
     parameters = {
         "protocol": bmc["type"],
         "ip": bmc["address"],
         "ipport": str(bmc["port"] or PORTS[bmc["type"]]),
         "username": bmc["user"],
         "password_script": PASSWORD_SCRIPT.format(node=node.name),
+        # Pacemaker would name the node for a fence, but not for a monitor.
+        "plug": node.name,
         "pcmk_host_check": "static-list",
         "pcmk_host_list": node.name,
         "patience": str(patience if last else max(patience, wait + MARGIN)),
@@ -220,12 +245,12 @@ def bmc_device(node: Machine, inventory: Inventory, chain: list[list[str]]) -> O
     if [STORAGE] in chain:
         parameters["optional"] = "1"
     if bmc["type"] == "ipmi":
-        parameters["cipher"] = cipher(node.name, inventory)
+        # ipmitool would need 14 s to find it.
+        parameters["cipher"] = str(inventory.once(tested_bmcs).get(node.name, {}).get("cipher") or CIPHER)
         if bmc["privilege"] != "operator":  # the agent's default
             parameters["privlvl"] = bmc["privilege"]
     else:
-        parameters |= {} if bmc["verify"] else {"ssl_insecure": "1"}
-        parameters |= {"system": bmc["system"]} if bmc["system"] else {}
+        parameters |= redfish_parameters(node, inventory)
     return {"id": bmc_id(node.name), "agent": "fence_cairn_bmc", "away": [node.name], "parameters": parameters}
 
 
@@ -243,7 +268,7 @@ def fence_devices(inventory: Inventory, chains: dict[str, list[list[str]]], wait
     near = monitors(inventory)
     away = [name for name in nodes if name not in near]
     found: list[Object] = [{"id": STORAGE, "agent": "fence_cairn_storage", "away": away, "parameters": everyone}]
-    found += [bmc_device(node, inventory, chains[name]) for name, node in nodes.items() if node.get("ha_bmc")]
+    found += [bmc_device(one, inventory, chains[name], waits) for name, one in nodes.items() if one.get("ha_bmc")]
     watched = [one for one in inventory.everyone() if (feeds(nodes[one]) if one in nodes else absent[one]["watchdog"])]
     if watched:
         parameters = {"pcmk_host_list": " ".join(watched)}

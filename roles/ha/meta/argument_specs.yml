@@ -53,7 +53,7 @@ argument_specs:
           verify:
             type: bool
             default: false
-            description: Whether V(redfish) requires a certificate that the nodes trust.
+            description: Whether V(redfish) requires a certificate that the nodes trust. Otherwise, the first one is pinned.
           system:
             type: str
             version_added: 1.1.0
@@ -62,8 +62,8 @@ argument_specs:
             type: int
             description:
               - Seconds that the BMC may take to power the node off. The default is 20.
-              - If a watchdog or O(ha_storage_fencing=alone) can fence the node, too, VMs wait for the BMC for at most 5 s (V(ipmi)) or
-                15 s (V(redfish)). The BMC carries on meanwhile, and the node is powered on again in any case.
+              - With O(ha_storage_fencing=alone), VMs don't wait for that. With a watchdog, they wait at most as long as that would take.
+                The BMC carries on meanwhile, and the node is powered on again in any case.
       ha_ups:
         type: list
         elements: dict

@@ -46,6 +46,9 @@
   register: _preflight_others
   failed_when: false
 
+- name: Log in to the BMCs that have a certificate
+  ansible.builtin.import_tasks: bmc.yml
+
 - name: Validate the inventory and plan the changes
   cairn.hci.preflight:
     leaving: "{{ _preflight_leaving | default([]) }}"

@@ -23,6 +23,7 @@ def agent(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> ModuleType:
     """Import the agent as a module."""
     found = load_program(AGENT)
     monkeypatch.setattr(found, "SEEN_OFF", f"{tmp_path}/off-{{node}}")
+    monkeypatch.setattr(found, "SEEN_REJECTED", f"{tmp_path}/rejected-{{node}}")
     return found
 
 
@@ -47,7 +48,7 @@ class Bmc:
         if action == "status":
             return before[-1] if before else self.state
         wait(self.ready.exists, SECONDS, pause=0.01)
-        return ""
+        return "accepted" if len([line for line in self.asked() if line != "status"]) > self.deaf else ""
 
 
 def begin(agent: ModuleType, action: str, **given: str) -> int:
@@ -84,7 +85,8 @@ def test_only_a_harmless_node_that_has_just_been_off_is_not_switched_off(agent, 
     monkeypatch.setattr(agent, "OFF_SECONDS", case.seconds)
     for bmc.state in case.states:
         agent.act({"plug": case.node}, "status")
-    assert os.waitpid(begin(agent, "off", optional=case.optional), 0)[1] == 0
+    status = os.waitpid(begin(agent, "off", optional=case.optional), 0)[1]
+    assert (status == 0) == (skipped or case.optional == "0"), "otherwise, the next level fences the node"
     assert wait(lambda: bmc.asked()[-2:] == ["on", "status"], SECONDS, pause=0.01)
     assert ("off" not in bmc.asked()) == skipped
 
@@ -116,7 +118,7 @@ def test_a_node_may_stay_off_for_a_while(agent: ModuleType, monkeypatch: pytest.
     """The selftest cuts the power like that."""
     steps: list[object] = []
     monkeypatch.setattr(agent, "time", SimpleNamespace(sleep=steps.append))
-    monkeypatch.setattr(agent, "switch", lambda _given, wanted, _seconds: steps.append(wanted) or True)
+    monkeypatch.setattr(agent, "switch", lambda _given, wanted, _seconds: (True, not steps.append(wanted)))
     agent.on({"off_seconds": "60"})
     assert steps == [60, "on"]
 
@@ -166,3 +168,75 @@ def test_a_bmc_that_only_obeys_administrators(agent: ModuleType, tmp_path: Path,
     given = {"ip": "127.0.0.1", "ipport": "623", "username": "cairn", "password_script": "true"}
     agent.ask(given | level, "off", SECONDS)
     assert (tmp_path / "log").read_text().split() == asked.split()
+
+
+def test_nobody_waits_for_a_bmc_if_the_node_is_harmless(agent, tmp_path, monkeypatch):
+    bmc = Bmc(tmp_path / "log")
+    monkeypatch.setattr(agent, "ask", bmc)
+    assert os.waitstatus_to_exitcode(os.waitpid(begin(agent, "off", optional="1"), 0)[1]) == agent.FAILED
+    assert bmc.asked() in ([], ["off"])
+    bmc.ready.touch()
+    assert wait(lambda: bmc.asked() == ["off", "status", "on", "status"], SECONDS, pause=0.01)
+
+
+# What ipmitool 1.8.19 prints with -v in each session of an operator, and then for each outcome.
+NOISE = "Invalid completion code received: Insufficient privilege level"
+NO_SESSION = "Error: Unable to establish IPMI v2 / RMCP+ session"
+FAILS = "Set Chassis Power Control to Down/Off failed: "
+
+
+def ipmitool(agent, folder, error, state="off"):
+    """Install an ipmitool that fails to switch with `error`; return the options of the agent, and its log."""
+    agent.IPMITOOL, log, script = folder / "ipmitool", folder / "log", folder / "password"
+    agent.IPMITOOL.write_text(
+        f'#!/bin/sh\nfor last; do :; done; echo $last >> {log}; echo "{NOISE}" >&2\n'
+        f'[ $last = status ] && echo Chassis Power is {state} && exit\necho "{error}" >&2; exit 1\n'
+    )
+    script.write_text("#!/bin/sh\necho secret\n")
+    for one in (agent.IPMITOOL, script):
+        one.chmod(0o700)
+    return {"plug": "node1", "ip": "127.0.0.1", "ipport": "623", "username": "cairn", "password_script": script}, log
+
+
+@pytest.mark.parametrize(
+    ("error", "state", "done"),
+    [
+        (f"{FAILS}Command not supported in present state", "off", True),
+        (f"{FAILS}Command not supported in present state", "on", False),
+        (f"{FAILS}Node busy", "off", False),
+        (NO_SESSION, "off", False),
+    ],
+)
+def test_off_only_counts_if_the_command_has_arrived(agent, tmp_path, error, state, done):
+    given, log = ipmitool(agent, tmp_path, error, state)
+    agent.PAUSE["off"] = 0.5
+    assert agent.switch(given, "off", SECONDS if done else 0.5) == (False, done)
+    assert log.read_text().split().count("off") == 1
+
+
+@pytest.mark.parametrize("why", ["> RAKP 2 HMAC is invalid", "RAKP 2 message indicates an error : unauthorized name"])
+def test_a_rejected_login_is_not_tried_again_until_it_changes(agent, tmp_path, why):
+    given, log = ipmitool(agent, tmp_path, f"{why}\n{NO_SESSION}", "on")
+    assert agent.switch(given, "off", SECONDS) == (False, False)
+    assert [agent.act(given, action) for action in ("status", "monitor", "off")] == [agent.FAILED] * 3
+    assert log.read_text().split() == ["off"]
+    os.utime(given["password_script"], (1, 1))
+    assert agent.act(given, "status") == 0
+
+
+@pytest.mark.parametrize("given", [{}, {"optional": "1"}])
+def test_a_power_off_that_outlasts_the_time_is_followed_by_on(agent, tmp_path, monkeypatch, given):
+    bmc, over = Bmc(tmp_path / "log"), tmp_path / "over"
+    bmc.ready.touch()
+
+    def powering_off(options, action, seconds):
+        answer = bmc(options, action, seconds)
+        return "on" if action == "status" and not over.exists() else answer
+
+    monkeypatch.setattr(agent, "ask", powering_off)
+    monkeypatch.setattr(agent, "PAUSE", {"off": 0.2, "on": 0.01})
+    assert os.waitpid(begin(agent, "off", patience="0.1", **given), 0)[1] != 0
+    assert wait(lambda: bmc.asked().count("status") > 3, SECONDS, pause=0.01)
+    assert "on" not in bmc.asked()
+    over.touch()
+    assert wait(lambda: bmc.asked()[-2:] == ["on", "status"], SECONDS, pause=0.01)

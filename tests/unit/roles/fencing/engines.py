@@ -127,7 +127,7 @@ class Bmc:
         state = "on" if self.node.on or self.lies else "off"
         takes = 0.15 + (self.delay if self.sluggish or action != "status" else 0)
         kernel.sleep(min(takes, seconds))
-        return state if takes <= seconds else ""
+        return (state if action == "status" else "accepted") if takes <= seconds else ""
 
 
 class Pacemaker:

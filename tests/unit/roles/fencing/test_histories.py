@@ -91,6 +91,16 @@ def loss(cluster):
     cluster.require(after.get("restarted", 99) <= limit, f"the failover takes more than {limit} s")
 
 
+def dead_or_slow(cluster):
+    """Whatever its BMC does, the VMs of a lost node run 3.5 s after its wait is over, or after that of the watchdog."""
+    node, kind = [cluster.random.choice(cluster.nodes)], cluster.random.choice(("power", "silence", "freeze"))
+    bmc = cluster.random.choice(("dead BMC", "slow BMC", "sluggish BMC"))
+    cluster.play([(1, bmc, node, 60), (1, kind, node, 50)])
+    limit = cluster.ha["silence"] + 2 + 3.5 + 2 * (cluster.ha["watchdog_timeout"] or 0)
+    taken = cluster.happened["restarted"] - cluster.begin - 1
+    cluster.require(taken <= limit, f"the failover takes {taken:.1f} s")
+
+
 def returning(cluster):
     """A node loses its power, and soon after its return, it hangs. What its BMC has said no longer holds."""
     node = [cluster.random.choice(cluster.nodes)]
@@ -135,6 +145,7 @@ HISTORIES = {
     anything: (120, list(CLUSTERS)),
     unguarded: (20, ["no BMC"]),
     loss: (30, ["usual", "no BMC"]),
+    dead_or_slow: (20, ["usual", "watchdog"]),
     returning: (20, ["usual"]),
     idle: (1, ["usual"]),
     monitored: (1, ["usual", "etcd"]),
@@ -168,8 +179,9 @@ MUTATIONS = [
     ("epochs", "epoch is None or epoch != self._epoch", "self._answer is None", anything, "no BMC", "can be reached"),
     ("epochs", "epoch is None or epoch != self._epoch", "True", idle, "usual", "log grows"),
     ("guard", "bypass(unexpected(lost))", "pass", loss, "usual", "disks wait"),
-    ("silence", "unseen or self.power.dead()", "unseen", loss, "usual", "more than 15 s"),
-    ("fence_cairn_bmc", 'on(given) if advised == "booting" else ', "", power_cut, "usual", "while it boots"),
+    ("silence", "unseen or self.power.dead()", "unseen", dead_or_slow, "watchdog", "the failover takes"),
+    ("fence_cairn_bmc", "if optional or advised:", "if advised:", dead_or_slow, "usual", "the failover takes"),
+    ("fence_cairn_bmc", 'advice(given)) == "booting"', "advice(given)) is None", power_cut, "usual", "while it boots"),
 ]
 
 

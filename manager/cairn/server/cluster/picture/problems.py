@@ -209,7 +209,7 @@ def _fencing(known: Known, state: State) -> Iterator[Found]:
         bmc = f"{BMC}{node.name}"
         if node.fenced_by or known.nodes.get(node.name, {}).get("ha_fencing", True):
             fails = bmc in known.pacemaker.resources and not known.pacemaker.works(bmc)
-            yield from pacemaker.fencing_problems(node.name, node.fenced_by, bmc_fails=fails)
+            yield from pacemaker.fencing_problems(node.name, node.fenced_by, known.pacemaker.resources, bmc_fails=fails)
 
 
 def _reserve(known: Known, state: State, losses: Sequence[Loss]) -> Iterator[Found]:

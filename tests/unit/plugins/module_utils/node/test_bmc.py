@@ -92,7 +92,7 @@ def bmc(request: pytest.FixtureRequest) -> Iterator[tuple[int, int]]:
 def test_user_and_password(bmc: tuple[int, int], user: str, password: str, error: str | None) -> None:
     port, suite = bmc
     found = check(GIVEN | {"port": port, "user": user, "password": password})
-    assert found == {"error": error, "cipher": suite}
+    assert found == {"error": error, "cipher": suite} | ({"rejected": True} if error else {})
 
 
 @pytest.mark.parametrize(

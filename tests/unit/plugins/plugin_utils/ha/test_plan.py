@@ -95,15 +95,16 @@ def test_levels(cluster: Any, having: str, storage: str, levels: list[list[str]]
 @pytest.mark.parametrize(
     ("levels", "bmc", "limits"),
     [
-        (2, {}, ("5s", "20")),
-        (2, {"type": "redfish"}, ("15s", "20")),
+        # Any BMC that works is faster than the watchdog, which takes 24 s.
+        (2, {}, ("20s", "22")),
+        (2, {"type": "redfish", "timeout": 40}, ("24s", "40")),
         (2, {"timeout": 3}, ("3s", "5")),
         # Nothing else ensures that the node is off.
         (1, {}, ("22s", "20")),
         (1, {"timeout": 40}, ("42s", "40")),
     ],
 )
-def test_vms_wait_for_a_slow_bmc_only_where_it_is_the_only_fence(
+def test_vms_wait_for_a_slow_bmc_no_longer_than_for_the_watchdog(
     cluster: Any, levels: int, bmc: dict[str, Any], limits: tuple[str, str]
 ) -> None:
     cluster.hosts["node1"]["ha_bmc"] |= bmc
