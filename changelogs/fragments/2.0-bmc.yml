@@ -16,3 +16,8 @@ bugfixes:
   - ha - Where only the BMC makes a node harmless, it is always told to switch off, even if it reports the node as off. That report can be wrong.
   - ha - A password that a BMC rejects is tried about once a minute, and no longer several times a second, which locked the account.
   - ha - A node whose power-off takes longer than ``ha_bmc.timeout`` is switched on again. It stayed off.
+  - >-
+    pci_device - After a renumbering of the PCI buses, a node could take away its own system disk or network card at boot, if that was of the same
+    kind as a reserved one. Serial numbers are now compared, and a device with a mounted disk stays. ``site.yml`` updates existing reservations.
+  - pci_device - Devices with reserved memory (RMRR), and groups with a bridge whose driver blocks VFIO, are refused before the node loses them.
+  - preflight - A node whose firmware has the IOMMU switched off is refused, and no longer rebooted for ``intel_iommu=on`` in vain.

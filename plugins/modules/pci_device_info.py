@@ -12,7 +12,8 @@ short_description: Return information about the PCI devices of a node
 version_added: 0.1.0
 author: The cairn.hci authors (!UNKNOWN)
 description:
-  - Returns all devices except bridges, with their IOMMU groups and what the node uses them for.
+  - Returns all devices, with their IOMMU groups and what the node uses them for.
+  - Bridges are left out, unless their driver would keep the rest of their group from guests.
 extends_documentation_fragment: cairn.hci._attributes.info
 options:
   device:
@@ -77,7 +78,7 @@ devices:
       returned: always
       type: int
     group_devices:
-      description: Addresses of the other devices in the IOMMU group, except bridges.
+      description: Addresses of the other devices in the IOMMU group, except bridges that may stay with the node.
       returned: always
       type: list
       elements: str

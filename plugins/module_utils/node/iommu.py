@@ -8,16 +8,26 @@ Private to the collection.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+
 INTEL = "GenuineIntel"
-INTEL_WORDS = ("intel_iommu=on", "iommu=pt")
+INTEL_ON = "intel_iommu=on"
+SWITCHED_OFF = ("iommu=off", "intel_iommu=off", "amd_iommu=off")
 
 
-def remedy(vendor: str, words: bool, *, variable: bool = True) -> str:
-    """Say how to enable the IOMMU of a processor of this vendor; `words`: the kernel option is missing, too."""
-    name = {INTEL: "VT-d", "AuthenticAMD": "AMD-Vi"}.get(vendor, "VT-d or AMD-Vi")
-    text = f"the node has no IOMMU, or it is disabled; enable {name} in the firmware"
-    if not words:
-        return f"{text}."
-    if variable:
-        return f"{text}, and set base_kernel_options: [{', '.join(INTEL_WORDS)}] and base_reboot: allowed."
-    return f"{text}, and add {' '.join(INTEL_WORDS)} to the kernel's command line (base_kernel_options)."
+def needs_option(boot: Object, devices: Iterable[Object]) -> bool:
+    """Whether INTEL_ON would help. Debian's kernels use an IOMMU without it, except for Intel's built-in graphics."""
+    has_iommu = any(one["iommu_group"] is not None for one in devices)
+    return has_iommu and boot["vendor"] == INTEL and INTEL_ON not in boot["options"]
+
+
+def remedy(boot: Object, devices: Iterable[Object]) -> str:
+    """Say why one of a node's `devices` is in no IOMMU group, and what to do."""
+    if word := next((word for word in SWITCHED_OFF if word in boot["options"]), None):
+        return f"the kernel option {word} disables its IOMMU; remove that, and reboot."
+    if needs_option(boot, devices):
+        return f"the kernel leaves it out of the IOMMU; set base_kernel_options: [{INTEL_ON}] and base_reboot: allowed."
+    name = {INTEL: "VT-d", "AuthenticAMD": "AMD-Vi"}.get(boot["vendor"], "VT-d or AMD-Vi")
+    return f"the node has no IOMMU, or it is disabled; enable {name} in the firmware."

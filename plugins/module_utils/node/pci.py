@@ -79,6 +79,8 @@ def obstacle(device: Object, found: Iterable[Object], given: Collection[str]) ->
     """Return why an IOMMU can't give a device to a guest, and the remedy; nothing if it can."""
     if is_behind_vmd(device):
         return "it is behind Intel's VMD, which hides it from the IOMMU", "disable VMD for its slot in the firmware."
+    if device.get("identity_mapped"):
+        return "the firmware reserves memory for it (RMRR)", "choose another device, or ask the server's maker."
     if device["uses"]:
         return ", ".join(device["uses"]), "free it first or choose another device."
     others = set(device["group_devices"]) - set(given)

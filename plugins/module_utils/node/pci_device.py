@@ -28,6 +28,7 @@ class PciDevices(Resource):
         """Keep the options."""
         super().__init__(params)
         self.found: list[Object] = []
+        self.outdated: set[str] = set()
 
     def open(self) -> None:
         """Read all devices."""
@@ -36,6 +37,7 @@ class PciDevices(Resource):
     def look(self) -> None:
         """Read sysfs."""
         self.found = pci_sysfs.report(node_network.read()["interfaces"])
+        self.outdated = {one["address"] for one in self.found if pci_sysfs.is_outdated(one["address"], pci_sysfs.ROOT)}
 
     def pick(self, selector: str) -> Object | None:
         """The device that matches a selector."""
@@ -66,11 +68,9 @@ class PciDevices(Resource):
                 )
             return [Change("driver", current["driver"], None, "unbind")] if current["kept"] else []
         if current["kept"] and current["driver"] == wanted["driver"]:
-            return []
+            return [Change("boot_check", "outdated", "current", "check")] if current["address"] in self.outdated else []
         given = {one["address"] for item in self.wanted if (one := self.pick(item["device"]))}
-        boot = node_system.boot()
-        words = boot["vendor"] == iommu.INTEL and "intel_iommu=on" not in boot["options"]
-        off = iommu.remedy(boot["vendor"], words, variable=False)
+        off = iommu.remedy(node_system.boot(), self.found)
         if why := pci.why_not_given(current, self.found, given, off):
             raise ResourceError(f"PCI device {wanted['device']} ({current['address']}): {why}")
         return [Change("driver", current["driver"], wanted["driver"], "bind")]
@@ -79,7 +79,6 @@ class PciDevices(Resource):
         """Set or remove the driver with driverctl, now and for every boot."""
         device = current or {}
         address, root = device["address"], pci_sysfs.ROOT
-        note, condition = root / pci_sysfs.NOTES / address, root / pci_sysfs.CONDITION.format(address=address)
         if wanted["state"] == "absent":
             if device["id"]:
                 # Without --noprobe, driverctl would fail before removing the override if no driver binds the device.
@@ -87,10 +86,13 @@ class PciDevices(Resource):
                 with suppress(OSError):
                     (root / "sys/bus/pci/drivers_probe").write_text(address, encoding="utf-8")
             # driverctl ignores devices that are gone.
-            for path in (note, condition, *(root / pci_sysfs.KEPT).glob(f"*{address}")):
+            own = (root / path.format(address=address) for path in (pci_sysfs.CONDITION, pci_sysfs.PROGRAM))
+            for path in (root / pci_sysfs.NOTES / address, *own, *(root / pci_sysfs.KEPT).glob(f"*{address}")):
                 path.unlink(missing_ok=True)
             return
-        for path, text in ((note, pci_sysfs.note(wanted["device"], device)), (condition, pci_sysfs.condition(device))):
+        for path, text in pci_sysfs.files(wanted["device"], device, root).items():
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(text, encoding="utf-8")
-        run("driverctl", "set-override", address, wanted["driver"])
+        # That would take the device from a guest that has it.
+        if not (device["kept"] and device["driver"] == wanted["driver"]):
+            run("driverctl", "set-override", address, wanted["driver"])

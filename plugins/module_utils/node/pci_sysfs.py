@@ -10,30 +10,31 @@ Private to the collection.
 
 from __future__ import annotations
 
+import inspect
 import json
 import os
-import re
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.disk import block_device
 from ansible_collections.cairn.hci.plugins.module_utils.disk.lsblk import disk_type
-from ansible_collections.cairn.hci.plugins.module_utils.node import pci_use
+from ansible_collections.cairn.hci.plugins.module_utils.node import pci_boot, pci_use
 from ansible_collections.cairn.hci.plugins.module_utils.node.pci import pci_address
-from ansible_collections.cairn.hci.plugins.module_utils.node.pci_use import DEVICES
+from ansible_collections.cairn.hci.plugins.module_utils.node.pci_boot import BLOCK, DEVICES, disks_behind
 from ansible_collections.cairn.hci.plugins.module_utils.node.system import read_text
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 ROOT = Path("/")
-# Bridges (PCI Code and ID Assignment Specification, 1.7) stay with the kernel even if the rest of their group doesn't.
+# Bridges (PCI Code and ID Assignment Specification, 1.7) can stay with the kernel if the rest of their group doesn't,
+# but only with these drivers. Any other, such as lpc_ich, lacks driver_managed_dma and keeps VFIO from the group.
 BRIDGE = "06"
+HARMLESS_DRIVERS = (None, "pcieport")
 # Where driverctl stores the driver of each device, in files called pci-ADDRESS (formerly ADDRESS).
 KEPT = "etc/driverctl.d"
-# Drop-in for driverctl's unit of a device.
+# Drop-in for driverctl's unit of a device, and the program that it runs.
 CONDITION = "etc/systemd/system/driverctl@pci-{address}.service.d/cairn.conf"
+PROGRAM = "etc/systemd/system/driverctl@pci-{address}.service.d/cairn.py"
 # The selector of each reserved device, and its disks, which are invisible while a guest has their controller.
 NOTES = "var/lib/cairn/pci"
-# With NVMe's own multipathing, a controller only has a hidden path to each disk.
-NVME_PATH = re.compile(r"nvme\d+c\d+n\d+")
 
 
 def link_target(path: Path) -> str | None:
@@ -50,30 +51,18 @@ def override(entry: Path) -> str | None:
     return None if text in {"", "(null)"} else text
 
 
-def namespaces(entry: Path, root: Path) -> set[str]:
-    """The disks of an NVMe controller that the kernel lists under their subsystem, as they may have several paths."""
-    controllers = [one.name for one in entry.glob("nvme/nvme*")]
-    found = set()
-    for subsystem in root.glob("sys/class/nvme-subsystem/*"):
-        if any((subsystem / controller).exists() for controller in controllers):
-            found |= {one.name for one in subsystem.glob("nvme*n*") if (one / "size").exists()}
-    return found
-
-
-def disks_behind(entry: Path, root: Path) -> list[str]:
-    """The kernel names of the disks behind a device."""
-    below = {path.name for path in entry.rglob("block/*") if path.parent.name == "block"}
-    below |= {path.name for path in entry.glob("nvme/nvme*/nvme*n*") if (path / "size").exists()}
-    return sorted(name for name in below | namespaces(entry, root) if not NVME_PATH.fullmatch(name))
-
-
 def group(entry: Path) -> tuple[int | None, list[str]]:
-    """The number of a device's IOMMU group, and the other devices in it, except bridges."""
+    """The number of a device's IOMMU group, and the other devices in it, except plain bridges."""
     number = link_target(entry / "iommu_group")
     if number is None:
         return None, []
     others = (one for one in (entry / "iommu_group/devices").iterdir() if one.name != entry.name)
-    return int(number), sorted(one.name for one in others if not pci_class(one).startswith(BRIDGE))
+    return int(number), sorted(one.name for one in others if not is_plain_bridge(one))
+
+
+def is_plain_bridge(entry: Path) -> bool:
+    """Whether a device is a bridge that keeps no other device from guests."""
+    return pci_class(entry).startswith(BRIDGE) and link_target(entry / "driver") in HARMLESS_DRIVERS
 
 
 def pci_class(entry: Path) -> str:
@@ -101,20 +90,18 @@ def describe_device(entry: Path, root: Path = ROOT) -> Object:
 
 
 def pci_devices(root: Path = ROOT) -> list[Object]:
-    """All devices except bridges, by address."""
+    """All devices except plain bridges, by address."""
     entries = sorted(root.glob(f"{DEVICES}/*"))
-    return [describe_device(entry, root) for entry in entries if not pci_class(entry).startswith(BRIDGE)]
+    return [describe_device(entry, root) for entry in entries if not is_plain_bridge(entry)]
 
 
 def report(interfaces: list[Object], root: Path = ROOT) -> list[Object]:
-    """All devices except bridges, with their uses; `interfaces` as in `node.network`."""
+    """All devices except plain bridges, with their uses; `interfaces` as in `node.network`."""
     found = pci_devices(root)
     for one in found:
         one["uses"] = pci_use.uses(one, interfaces, os.environ, root)
         one["kept"] = any((root / KEPT).glob(f"*{one['address']}"))
-        noted = read_note(one["address"], root) if one["kept"] else {}
-        # The slot may hold another card by now, or the slots may be numbered differently.
-        noted = noted if noted.get("id", one["id"]) == one["id"] else {}
+        noted = read_note(one, root) if one["kept"] else {}
         one |= {"kept_for": noted.get("device"), "kept_disks": noted.get("disks", [])}
     return found
 
@@ -129,22 +116,30 @@ def empty_slot(selector: str, root: Path = ROOT) -> Object | None:
     return {"address": address, "kept": True, "identity_mapped": False, **nothing}
 
 
-def note(selector: str, one: Object, root: Path = ROOT) -> str:
-    """The note to keep about a reserved device."""
-    disks_behind = [described(kernel, root) for kernel in one["disks"]]
-    return json.dumps({"device": selector, "id": one["id"], "disks": disks_behind})
+def files(selector: str, one: Object, root: Path = ROOT) -> dict[Path, str]:
+    """The note about a reserved device, and the files with which driverctl only takes that same one at boot."""
+    address, noted = one["address"], read_note(one, root)
+    # Disks and some serial numbers are invisible once it is reserved.
+    identity = noted.get("identity", {}) | pci_boot.identity(root / DEVICES / address)
+    disks = [described(kernel, root) for kernel in one["disks"]] or noted.get("disks", [])
+    program, words = PROGRAM.format(address=address), " ".join(map("=".join, sorted(identity.items())))
+    command = f"/usr/bin/python3 -IS /{program} {address} {words}"
+    return {
+        root / NOTES / address: json.dumps({"device": selector, "id": one["id"], "disks": disks, "identity": identity}),
+        root / program: inspect.getsource(pci_boot),
+        root / CONDITION.format(address=address): f"# Written by cairn.hci.\n[Service]\nExecCondition={command}\n",
+    }
 
 
-def condition(one: Object) -> str:
-    """The drop-in with which driverctl binds a device at boot only if it is still the same one."""
-    files = zip(("vendor", "device"), one["id"].split(":"), strict=True)
-    lines = [f"ExecCondition=/usr/bin/grep -qx 0x{value} /{DEVICES}/{one['address']}/{name}\n" for name, value in files]
-    return "".join(["# Written by cairn.hci.\n[Service]\n", *lines])
+def is_outdated(address: str, root: Path = ROOT) -> bool:
+    """Whether we have reserved a device with another check at boot than today's."""
+    condition, program = (read_text(root / path.format(address=address)) for path in (CONDITION, PROGRAM))
+    return bool(condition) and not ("cairn.py" in condition and program == inspect.getsource(pci_boot))
 
 
 def described(kernel: str, root: Path = ROOT) -> Object:
     """What the note says about a disk: its names, size in bytes and type."""
-    entry = root / pci_use.BLOCK / kernel
+    entry = root / BLOCK / kernel
     return {
         "aliases": block_device.aliases(kernel),
         "size": int(read_text(entry / "size").strip() or 0) * 512,
@@ -152,8 +147,10 @@ def described(kernel: str, root: Path = ROOT) -> Object:
     }
 
 
-def read_note(address: str, root: Path = ROOT) -> Object:
+def read_note(one: Object, root: Path = ROOT) -> Object:
     """Read the note about a device; empty if another tool reserved it."""
-    text = read_text(root / NOTES / address)
+    text = read_text(root / NOTES / one["address"])
     found: Object = json.loads(text) if text.startswith("{") else {"device": text} if text else {}
-    return found
+    # The slot may hold another card by now, or the slots may be numbered differently.
+    same = not found or pci_boot.is_same(root / DEVICES / one["address"], found.get("identity", {}))
+    return found if same and found.get("id", one["id"]) == one["id"] else {}

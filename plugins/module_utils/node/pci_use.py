@@ -14,36 +14,11 @@ from contextlib import suppress
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.disk.block_device import is_held
+from ansible_collections.cairn.hci.plugins.module_utils.node.pci_boot import DEVICES, mount_points, stacked, swaps
 from ansible_collections.cairn.hci.plugins.module_utils.node.system import read_text
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 ROOT = Path("/")
-BLOCK = "sys/class/block"
-DEVICES = "sys/bus/pci/devices"
-
-
-def stacked(kernel: str, root: Path = ROOT) -> set[str]:
-    """The names of a disk, its partitions and everything on top of them (RAID, device-mapper)."""
-    entry = root / BLOCK / kernel
-    children = {one.name for one in entry.glob(f"{kernel}*") if (one / "partition").exists()}
-    children |= {one.name for one in entry.glob("holders/*")}
-    return {kernel}.union(*(stacked(child, root) for child in children))
-
-
-def mount_points(root: Path = ROOT) -> dict[str, list[str]]:
-    """Where each block device is mounted, by kernel name; found by path, because btrfs shows another device number."""
-    found: dict[str, list[str]] = {}
-    for fields in map(str.split, read_text(root / "proc/self/mountinfo").splitlines()):
-        source = fields[fields.index("-") + 2] if "-" in fields else ""
-        if source.startswith("/dev/"):
-            found.setdefault(os.path.basename(os.path.realpath(source)), []).append(fields[4])
-    return found
-
-
-def swaps(root: Path = ROOT) -> set[str]:
-    """The kernel names of the block devices used as swap."""
-    lines = read_text(root / "proc/swaps").splitlines()[1:]
-    return {os.path.basename(os.path.realpath(line.split()[0])) for line in lines if line.startswith("/dev/")}
 
 
 def active_osds(root: Path = ROOT) -> dict[str, str]:

@@ -27,7 +27,6 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm.storage_vms import AD
 
 # PCI's class of storage controllers, and the subclass for NVMe.
 STORAGE, NVME = "01", "0108"
-SWITCHED_OFF = ("iommu=off", "intel_iommu=off", "amd_iommu=off")
 # The storage VM's own disk is a file on the node's, beside Debian and the cluster's packages.
 DISK, SYSTEM = 20 * GIB, 4 * GIB
 # Debian's two images with cloud-init. The kernel of the first has no drivers for host bus adapters.
@@ -67,15 +66,10 @@ def iommu_obstacle(server: NewServer, controllers: list[Object]) -> str | None:
     """Why the IOMMU can't isolate these controllers. Without one, nobody knows what its groups would be."""
     boot, addresses = server.facts["boot"], [one["address"] for one in controllers]
     if any(one["iommu_group"] is None for one in controllers):
-        if word := next((word for word in SWITCHED_OFF if word in boot["options"]), None):
-            return f"the kernel option {word} disables its IOMMU; remove that, and reboot."
-        # Debian's kernels use Intel's IOMMU without being told to.
-        return iommu.remedy(boot["vendor"], False)
+        return iommu.remedy(boot, server.facts["pci_devices"])
     for one in controllers:
         if why := pci.obstacle(one, server.facts["pci_devices"], addresses):
             return f"the controller {one['address']} can't be passed through: {why[0]}."
-        if one["identity_mapped"]:
-            return f"the firmware reserves memory for the controller {one['address']} (RMRR), so no VM can have it."
     return None
 
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import re
 
-from ansible_collections.cairn.hci.plugins.module_utils.node.iommu import INTEL, INTEL_WORDS, remedy
+from ansible_collections.cairn.hci.plugins.module_utils.node.iommu import INTEL_ON, needs_option, remedy
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
@@ -57,15 +57,14 @@ def plan(node: Machine) -> KernelPlan:
 
 def no_iommu(node: Machine) -> str | None:
     """The remedy for a node that needs an IOMMU but has none; None if this run reboots it for that."""
-    boot, made = (node.facts or {})["boot"], plan(node)
-    words = [word for word in INTEL_WORDS[:1] if boot["vendor"] == INTEL and word not in boot["options"]]
-    if words and set(words) <= set(made["missing"]):
+    boot, devices, made = (node.facts or {})["boot"], (node.facts or {})["pci_devices"], plan(node)
+    if needs_option(boot, devices) and INTEL_ON in made["missing"]:
         if made["reboot"]:
             return None
         reason = why_not_rebooted(node.facts or {})
         away = f"{reason}, so remove the device from the inventory, run site.yml, then playbooks/rolling_reboot.yml."
-        return f"{node.name} must be rebooted for {words[0]}; {away if reason else 'set base_reboot: allowed.'}"
-    return remedy(boot["vendor"], bool(words))
+        return f"{node.name} must be rebooted for {INTEL_ON}; {away if reason else 'set base_reboot: allowed.'}"
+    return remedy(boot, devices)
 
 
 def check(inventory: Inventory, problems: Problems) -> None:

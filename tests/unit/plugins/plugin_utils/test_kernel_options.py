@@ -18,10 +18,10 @@ allow = both(wish, put("nodes", "base_reboot", "allowed"))
 
 @pytest.fixture
 def intel(world: Any) -> Any:
-    """The world with Intel CPUs. Its db1 is on node1 and has a PCI device, which is in no IOMMU group."""
+    """The world with Intel CPUs. Its db1 is on node1 and has the built-in graphics, which are in no IOMMU group."""
     for one in world.facts.values():
         one["boot"]["vendor"] = "GenuineIntel"
-    world.facts["node1"]["pci_devices"] = [pci_device("0000:03:00.0", iommu_group=None)]
+    world.facts["node1"]["pci_devices"] = [pci_device("0000:03:00.0", iommu_group=None), pci_device("0000:04:00.0")]
     world.hosts["db1"] |= {"vm_node": "node1", "vm_pci_devices": ["0000:03:00.0"]}
     return world
 
@@ -31,7 +31,12 @@ MUST = "db1: vm_pci_devices: 0000:03:00.0 of node1: node1 must be rebooted for i
 CASES: dict[str, tuple[Change, str]] = {
     "not set": (
         both(),
-        f"{OFF}VT-d in the firmware, and set base_kernel_options: [intel_iommu=on, iommu=pt] and base_reboot: allowed.",
+        "db1: vm_pci_devices: 0000:03:00.0 of node1: the kernel leaves it out of the IOMMU; set base_kernel_options: "
+        "[intel_iommu=on] and base_reboot: allowed.",
+    ),
+    "no device has a group, so a reboot would not help": (
+        both(allow, put("facts", "node1", "pci_devices", [pci_device("0000:03:00.0", iommu_group=None)])),
+        f"{OFF}VT-d in the firmware.",
     ),
     "AMD": (put("facts", "node1", "boot", "vendor", "AuthenticAMD"), f"{OFF}AMD-Vi in the firmware."),
     "set, but still no IOMMU": (

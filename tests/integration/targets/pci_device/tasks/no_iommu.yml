@@ -22,4 +22,4 @@
 
 - name: Check the error message
   ansible.builtin.assert:
-    that: '"the node has no IOMMU, or it is disabled; enable" in pci_device_refused.msg'
+    that: '"iommu=off disables its IOMMU" in pci_device_refused.msg'

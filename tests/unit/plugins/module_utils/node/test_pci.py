@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import os
 import shutil
+import subprocess
+import sys
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.node import network as node_network
-from ansible_collections.cairn.hci.plugins.module_utils.node import pci, pci_device, pci_sysfs, pci_use
+from ansible_collections.cairn.hci.plugins.module_utils.node import pci, pci_boot, pci_device, pci_sysfs, pci_use
 from ansible_collections.cairn.hci.plugins.module_utils.node.pci_device import PciDevices
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, converge
 
@@ -56,9 +58,9 @@ class Node:
         part = entry / f"{name}p1"
         part.mkdir()
         (part / "partition").write_text("1\n")
-        (self.root / pci_use.BLOCK).mkdir(parents=True, exist_ok=True)
+        (self.root / pci_boot.BLOCK).mkdir(parents=True, exist_ok=True)
         for each in (entry, part):
-            (self.root / pci_use.BLOCK / each.name).symlink_to(each)
+            (self.root / pci_boot.BLOCK / each.name).symlink_to(each)
 
     def link(self, name: str, address: str) -> None:
         entry = self.root / pci_use.DEVICES / address / "net" / name
@@ -167,8 +169,8 @@ def osd(node: Node) -> None:
 
 def volume(node: Node) -> None:
     """An OSD's logical volume on the partition."""
-    (node.root / pci_use.BLOCK / "dm-0").mkdir()
-    holders = node.root / pci_use.BLOCK / "nvme0n1p1/holders"
+    (node.root / pci_boot.BLOCK / "dm-0").mkdir()
+    holders = node.root / pci_boot.BLOCK / "nvme0n1p1/holders"
     holders.mkdir()
     (holders / "dm-0").symlink_to("x")
     (node.root / "var/lib/ceph/osd/ceph-7").mkdir(parents=True)
@@ -270,15 +272,66 @@ def test_bind_and_unbind(devices: Any, node: Node) -> None:
     assert os.listdir(node.root / "var/lib/cairn/pci") == []
 
 
-def test_at_boot_only_the_same_device_is_taken(devices: Any, node: Node) -> None:
+CONDITION = f"etc/systemd/system/driverctl@pci-{NVME}.service.d/cairn.conf"
+
+
+def numbered(serial: bytes) -> Callable[[Node], None]:
+    """Give the controller a configuration space with a first capability, and then a Device Serial Number."""
+    space = (bytes(0x100) + (0x14010001).to_bytes(4, "little")).ljust(0x140, b"\0") + b"\3\0\1\0" + serial
+    return lambda node: (node.root / pci_use.DEVICES / NVME / "config").write_bytes(space)
+
+
+def has(file: str, text: str) -> Callable[[Node], None]:
+    return lambda node: node.write(f"{pci_use.DEVICES}/{NVME}/{file}", text)
+
+
+def boot(node: Node) -> str | None:
+    """Return why driverctl would not take the device."""
+    _python, _flags, program, *words = (node.root / CONDITION).read_text().splitlines()[-1].split()
+    assert (node.root / program[1:]).read_text() == Path(pci_boot.__file__).read_text()
+    return pci_boot.refusal(words, node.root)
+
+
+@pytest.mark.parametrize(
+    ("change", "refusal"),
+    [
+        (lambda _node: None, None),
+        (lambda node: shutil.rmtree(node.root / pci_use.DEVICES / NVME / "nvme"), None),
+        (has("device", "0x1234\n"), "is not the device"),
+        (has("nvme/nvme0/serial", "S5GX 0002  \n"), "is not the device"),
+        (has("host3/scsi_host/host3/host_sas_address", "0x5002\n"), "is not the device"),
+        (numbered(b"87654321"), "is not the device"),
+        (mount, "this node uses nvme0n1p1"),
+    ],
+    ids=["the same", "no driver yet", "another kind", "another NVMe", "another HBA", "another card", "mounted"],
+)
+def test_at_boot_only_the_same_device_is_taken(devices: Any, node: Node, change: Any, refusal: str | None) -> None:
+    has("nvme/nvme0/serial", "S5GX 0001  \n")(node)
+    has("host3/scsi_host/host3/host_sas_address", "0x5001\n")(node)
+    numbered(b"12345678")(node)
     devices(NVME)
-    condition = node.root / f"etc/systemd/system/driverctl@pci-{NVME}.service.d/cairn.conf"
-    assert condition.read_text().splitlines()[2:] == [
-        f"ExecCondition=/usr/bin/grep -qx 0x144d /sys/bus/pci/devices/{NVME}/vendor",
-        f"ExecCondition=/usr/bin/grep -qx 0xa80a /sys/bus/pci/devices/{NVME}/device",
-    ]
+    change(node)
+    assert refusal in boot(node) if refusal else boot(node) is None
+    (one,) = (one for one in pci_sysfs.report([]) if one["address"] == NVME)
+    assert (one["kept_for"] is None) == (refusal == "is not the device")
     devices(NVME, state="absent")
-    assert not condition.exists()
+    assert os.listdir((node.root / CONDITION).parent) == []
+
+
+def test_the_check_at_boot_runs_without_the_collection(devices: Any, node: Node) -> None:
+    devices(NVME)
+    command = (sys.executable, "-IS", (node.root / CONDITION).with_suffix(".py"), "ffff:ff:1f.7", "vendor=0x144d")
+    assert subprocess.run(command, check=False).returncode == 0
+
+
+def test_the_check_of_the_last_release_is_replaced_while_a_guest_has_the_device(devices, node, monkeypatch) -> None:
+    devices("/dev/disk/by-id/nvme-x")
+    shutil.rmtree(node.root / pci_use.DEVICES / NVME / "nvme")
+    node.write(CONDITION, "[Service]\nExecCondition=/usr/bin/grep -qx 0x144d\n")
+    monkeypatch.setattr(pci_device, "run", lambda *_command: pytest.fail("the guest would lose the device"))
+    assert [devices("/dev/disk/by-id/nvme-x")["changed"] for _run in range(2)] == [True, False]
+    assert boot(node) is None
+    assert len(devices(NVME)["devices"][0]["kept_disks"]) == 1
 
 
 def test_another_device_at_the_address_is_not_reserved(devices: Any, node: Node) -> None:
@@ -322,6 +375,14 @@ def share(node: Node) -> None:
     node.add("0000:00:1f.3", "8086:a170", "040300", "snd_hda_intel", 1)
 
 
+def isa_bridge(node: Node) -> None:
+    node.add("0000:00:1f.0", "8086:a149", "060100", "lpc_ich", 1)
+
+
+def reserved(node: Node) -> None:
+    node.write("sys/kernel/iommu_groups/1/reserved_regions", "0x791ec000 0x791effff direct\n")
+
+
 def bridged(node: Node) -> None:
     node.over("lan", "eno1")
 
@@ -333,6 +394,8 @@ def bridged(node: Node) -> None:
         (no_iommu, NVME, f"PCI device {NVME} ({NVME}): the node has no IOMMU, or it is disabled; enable "),
         (mount, NVME, f"PCI device {NVME} ({NVME}): nvme0n1p1 is mounted on /; free it first"),
         (share, NVME, f"PCI device {NVME} ({NVME}): its IOMMU group 1 also contains 0000:00:1f.3 (snd_hda_intel)"),
+        (isa_bridge, NVME, f"PCI device {NVME} ({NVME}): its IOMMU group 1 also contains 0000:00:1f.0 (lpc_ich)"),
+        (reserved, NVME, f"PCI device {NVME} ({NVME}): the firmware reserves memory for it (RMRR)"),
         (bridged, NIC, f"PCI device {NIC} ({NIC}): Ansible reaches this node through eno1; free it first"),
     ],
 )

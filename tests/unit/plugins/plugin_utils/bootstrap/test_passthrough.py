@@ -85,7 +85,10 @@ SERVERS = {
         ONE_NVME | {"files": {REGIONS: f"0x0 0xffffff direct-relaxable\n{MSI}"}},
         None,
     ),
-    "RMRR": (SHELF | {"files": {REGIONS: f"0x791ec000 0x791effff direct\n{MSI}"}}, "the firmware reserves memory for"),
+    "RMRR": (
+        SHELF | {"files": {REGIONS: f"0x791ec000 0x791effff direct\n{MSI}"}},
+        "the controller 0000:01:00.0 can't be passed through: the firmware reserves memory for",
+    ),
     "AHCI with the system disk": (
         case([], {sata("sdb", 1): None}),
         "the controller 0000:00:17.0 also has the disk disk-sda, which is the system disk.",
