@@ -49,6 +49,7 @@ module:
   - vm_copies
   - vm_copy_choice
   - vm_identity
+  - vm_logins
   - vm_pair
   - vm_record
   - vm_receive

@@ -107,6 +107,7 @@ action_groups:
     - vm_disk
     - vm_export
     - vm_identity
+    - vm_logins
     - vm_migration
     - vm_pair
     - vm_power

@@ -150,6 +150,8 @@
         msg: >-
           {{ node_names | join(', ') }} has left the cluster. Delete it from the inventory, because site.yml would add it again, and switch it
           off, because new nodes may get its address.
+          {{ "A dead node still has the cluster's keys on its disks; destroy those, or run playbooks/rotate_secrets.yml."
+             if node_names | difference(query('cairn.hci.decided', '_removal.departing')) | length > 0 else '' }}
           {{ 'If it was fenced, that address is still blocklisted; see docs/handbook/setup/external-ceph.md.'
              if ansible_facts.cairn_node.ceph.external else '' }}
       run_once: true

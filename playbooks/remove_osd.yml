@@ -1,5 +1,5 @@
 ---
-# ansible-playbook playbooks/remove_osd.yml -e osd=3 [-e wipe=true]
+# ansible-playbook playbooks/remove_osd.yml -e osd=3 [-e wipe=false]
 - name: Find the OSDs
   ansible.builtin.import_playbook: osd/find.yml
 
@@ -45,11 +45,15 @@
   any_errors_fatal: true
   max_fail_percentage: 0
   vars_files: [osd/vars.yml]
+  vars:
+    osd_erase: "{{ wipe | default(true) | bool }}"
   tasks:
+    - name: Name the disks that are erased
+      ansible.builtin.import_tasks: osd/name_disks.yml
+      when: osd_erase
+
     - name: Remove what is left of the OSDs
       cairn.hci.ceph_osd_daemon:
-        daemons: "{{ osd_ids | cairn.hci.named({'state': 'absent', 'wipe': osd_what}, 'id') }}"
-      vars:
-        # The database takes up room on a disk that stays. Without it, the data is useless anyway.
-        osd_what: "{{ osd_wipe | ternary('all', 'db') }}"
+        # The database takes up room on a disk that stays.
+        daemons: "{{ osd_ids | cairn.hci.named({'state': 'absent', 'wipe': osd_erase | ternary('all', 'db'), 'overwrite': osd_erase}, 'id') }}"
       when: not ansible_check_mode

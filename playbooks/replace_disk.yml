@@ -1,5 +1,5 @@
 ---
-# ansible-playbook playbooks/replace_disk.yml -e osd=3 [-e device=/dev/disk/by-id/...] [-e later=true | -e wipe=true]
+# ansible-playbook playbooks/replace_disk.yml -e osd=3 [-e device=/dev/disk/by-id/...] [-e later=true | -e wipe=true] [-e erase=false]
 - name: Find the OSDs
   ansible.builtin.import_playbook: osd/find.yml
 
@@ -62,11 +62,6 @@
         daemons: "{{ _replacement.clean | cairn.hci.named({'state': 'absent', 'wipe': _replacement.wipe}, 'id') }}"
       when: not ansible_check_mode
 
-    - name: Show what to do next
-      ansible.builtin.debug:
-        msg: "Out of use: {{ osd_names }}. Swap the disks now, then run playbooks/replace_disk.yml again, without later=true."
-      when: osd_later and not ansible_check_mode
-
     - name: End the play if there is no new disk yet
       ansible.builtin.meta: end_play
       when: osd_later or ansible_check_mode
@@ -113,6 +108,36 @@
         osd_good: "{{ osd_made.osds | selectattr('up') | selectattr('in') | rejectattr('uuid', 'in', _replacement.old_uuids) }}"
         osd_earlier: Completed the replacement that an earlier run had begun (to replace the disk once more, run this again)
 
+# Only now, because it can take hours, and the data should have all its copies first.
+- name: Erase the old disk
+  hosts: "{{ query('cairn.hci.decided', '_replacement.host') }}"
+  gather_facts: false
+  any_errors_fatal: true
+  max_fail_percentage: 0
+  vars_files: [osd/vars.yml]
+  vars:
+    osd_erase: "{{ erase | default(true) | bool }}"
+  tasks:
+    - name: Name the disks that are erased
+      ansible.builtin.import_tasks: osd/name_disks.yml
+      when: osd_erase and _replacement.destroy | length > 0
+
+    - name: Overwrite the data of the old OSDs
+      cairn.hci.ceph_osd_daemon:
+        daemons: "{{ osd_ids | cairn.hci.named({'overwrite': true}, 'id') }}"
+      when: osd_erase and not ansible_check_mode
+
+    - name: Show what to do next
+      ansible.builtin.debug:
+        msg: "Out of use: {{ osd_names }}. Swap the disks now, then run playbooks/replace_disk.yml again, without later=true."
+      when: osd_later and not ansible_check_mode
+
+- name: Complete the replacement
+  hosts: "{{ query('cairn.hci.decided', '_asked.storage_speaker') }}"
+  gather_facts: false
+  vars_files: [osd/vars.yml]
+  tasks:
     - name: Record that the replacement is complete
       cairn.hci.ceph_osd_map:
         osds: "{{ osd_ids | cairn.hci.named({'replacing': false}, 'id') }}"
+      when: not (osd_later or ansible_check_mode)

@@ -27,6 +27,16 @@
             name: cairn.hci.manager
             rolespec_validate: false # The role preflight has checked the variables.
 
+        - name: Authorize the SSH keys
+          ansible.builtin.include_role:
+            name: cairn.hci.base
+            tasks_from: logins
+          vars:
+            # The keys of whoever last ran this elsewhere. New VMs get them, and without users, they may push the inventory.
+            _base_key_copies: >-
+              {{ ['/var/lib/cairn/.ssh/id_people.pub']
+                 + ([] if manager_users | default([]) or manager_oidc | default(none) else ['/etc/cairn/authorized_keys']) }}
+
         - name: Set up Prometheus and Alertmanager
           ansible.builtin.include_role:
             name: cairn.hci.monitoring

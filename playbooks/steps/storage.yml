@@ -25,6 +25,13 @@
         apply: {tags: base}
       tags: base
 
+    - name: Authorize the SSH keys
+      ansible.builtin.include_role:
+        name: cairn.hci.base
+        tasks_from: logins
+        apply: {tags: base}
+      tags: base
+
     - name: Set up Ceph
       ansible.builtin.include_role:
         name: cairn.hci.ceph

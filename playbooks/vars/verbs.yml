@@ -474,6 +474,7 @@ verbs:
         default: false
         help: Takes the old disk out of use and stops there. Swap the disks, then run this again without this option.
       - {name: wipe, title: Erase the new disk, type: bool, default: false, help: Needed to use the same disk again.}
+      - {name: erase, title: Erase the old disk, type: bool, default: true, help: It has data of the VMs. A hard disk takes hours., advanced: true}
       - &filling {name: osd_timeout, title: Seconds to wait for the data to move, type: integer, default: 86400, advanced: true}
       - *lock
 
@@ -488,7 +489,7 @@ verbs:
     done: "OSD {osd}: removed"
     questions:
       - *osd
-      - {name: wipe, title: Erase the disk, type: bool, default: false}
+      - {name: wipe, title: Erase the disk, type: bool, default: true, help: It has data of the VMs. A hard disk takes hours.}
       - *filling
       - *lock
 

@@ -36,6 +36,15 @@ options:
     type: str
     choices: [nothing, db, all]
     default: nothing
+  overwrite: &overwrite
+    description:
+      - Whether to overwrite the data of former OSDs with this ID with zeros, which can take hours on a hard disk. Their
+        labels stay, unless O(wipe) removes them.
+      - An OSD that is in the cluster's map is left alone. So is an encrypted one, whose key has gone with it.
+      - A disk that fails only causes a warning.
+    type: bool
+    default: false
+    version_added: 2.0.0
   state: &state
     description:
       - Whether the node should have a daemon for the OSD.
@@ -54,6 +63,7 @@ options:
         required: true
       running: *running
       wipe: *wipe
+      overwrite: *overwrite
       state: *state
 seealso:
   - module: cairn.hci.ceph_osd_daemon_info
@@ -91,6 +101,7 @@ OPTIONS = {
     "id": {"type": "int", "required": True},
     "running": {"type": "bool"},
     "wipe": {"type": "str", "choices": ["nothing", "db", "all"], "default": "nothing"},
+    "overwrite": {"type": "bool", "default": False},
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
 }
 

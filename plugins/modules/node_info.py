@@ -297,6 +297,8 @@ node:
       mon_quorum: []
       osds: []
       device_mapper: true
+      declared_keys: []
+      s3_users: []
       crash_directory: true
       osds_run: true
     osd_devices: []

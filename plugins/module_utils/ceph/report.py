@@ -185,6 +185,9 @@ def report(root: Path = ROOT) -> Object:
         "mon_quorum": [mon["name"] for mon in monmap.get("mons", []) if mon.get("rank") in quorum],
         "osds": osd_labels(root),
         "device_mapper": device_mapper(),
+        # What the inventory had at the last run. The cluster can't tell these from those that people have made.
+        "declared_keys": read_text(root / "etc/ceph/ceph.declared-keys").split(),
+        "s3_users": read_text(root / "etc/ceph/ceph.s3-users").split(),
         "crash_directory": owned_by_ceph(root / "var/lib/ceph/crash/posted"),
     }
 

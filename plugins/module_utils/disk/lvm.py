@@ -63,12 +63,18 @@ def close(kernel: str) -> None:
         run("cryptsetup", "close", sysfs_attribute(BLOCKS / name, "dm/name"))
 
 
-def remove_volume(volume: Object) -> None:
-    """Erase and remove a volume, which must no longer be in use."""
+def reopen(volume: Object) -> str | None:
+    """Activate a volume without the encryption on top of it; return its kernel name."""
     run("lvchange", "--yes", "--activate", "y", f"{volume['group']}/{volume['name']}")
     kernel = active_devices().get(volume["dm_uuid"])
     if kernel:
         close(kernel)
+    return kernel
+
+
+def remove_volume(volume: Object) -> None:
+    """Erase and remove a volume, which must no longer be in use."""
+    if kernel := reopen(volume):
         try:
             # O_EXCL: refused while something uses it.
             handle = os.open(f"/dev/{kernel}", os.O_WRONLY | os.O_EXCL)

@@ -10,12 +10,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
+from concurrent.futures import ThreadPoolExecutor
 
 from ansible_collections.cairn.hci.plugins.module_utils import command
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import report as ceph_report
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CephResource
 from ansible_collections.cairn.hci.plugins.module_utils.disk import block_device, lvm, lvm_metadata
 from ansible_collections.cairn.hci.plugins.module_utils.osd import create as osd_create
+from ansible_collections.cairn.hci.plugins.module_utils.osd import overwrite
 from ansible_collections.cairn.hci.plugins.module_utils.osd.device import osdmap, own_fsid
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, remove
 
@@ -81,6 +83,7 @@ class CephOsdDaemon(CephResource):
         self.lock = ceph_report.Lock(params["timeout"])
         self.parts: list[Object] = []
         self.known: dict[str, Object] = {}
+        self.failing: set[str] = set()
 
     def open(self) -> None:
         """Wait for an earlier run that is still working on this node, then connect."""
@@ -110,9 +113,20 @@ class CephOsdDaemon(CephResource):
         }
 
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:
-        """Start, stop or remove an OSD. Raise ResourceError for one that the cluster still needs."""
+        """Overwrite old data, then start, stop or remove an OSD. Raise ResourceError if the cluster still needs it."""
         if current is None:
             return []
+        disks = sorted({part["disk"] for part in self.readable(wanted)})
+        return [*([Change("old_data", disks, None, "overwrite")] if disks else []), *self.plan_daemon(current, wanted)]
+
+    def readable(self, wanted: Object) -> list[Object]:
+        """Return the parts to overwrite: those of OSDs with this ID that the cluster has given up, with their keys."""
+        own = [part for part in self.parts if wanted.get("overwrite") and part["id"] == wanted["id"]]
+        former = [part for part in own if part["uuid"] and part["uuid"] not in self.known]
+        return [part for part in former if not (part["encrypted"] or overwrite.is_done(part))]
+
+    def plan_daemon(self, current: Object, wanted: Object) -> list[Change]:
+        """Start, stop or remove an OSD."""
         if wanted["state"] == "present":
             target = wanted.get("running")
             same = target is None or target == current["running"]
@@ -134,17 +148,37 @@ class CephOsdDaemon(CephResource):
         if known and known["up"]:
             raise ResourceError(f"osd.{ident} is up; stop it first, with running: false.")
 
+    def apply_all(self, work: list[tuple[Object | None, Object, list[Change]]]) -> None:
+        """Overwrite all disks at the same time, because each may take hours, and before their labels go."""
+        parts = [part for _current, wanted, _changes in work for part in self.readable(wanted)]
+        with ThreadPoolExecutor(max(1, len(parts))) as pool:
+            list(pool.map(self.overwrite_part, parts))
+        super().apply_all(work)
+
+    def overwrite_part(self, part: Object) -> None:
+        """Overwrite a part of an OSD. A disk that fails must not keep its OSD from being removed or replaced."""
+        try:
+            overwrite.overwrite(part)
+        except (OSError, ResourceError) as error:
+            self.failing.add(part["disk"])
+            self.warnings.append(
+                f"{part['disk']} can't be erased ({error}), so it may still have data of osd.{part['id']}; destroy the "
+                "disk instead of giving it away."
+            )
+
     def apply(self, current: Object | None, wanted: Object, changes: list[Change]) -> None:
-        """Carry out the plan; safe to run again."""
+        """Carry out the rest of the plan; safe to run again."""
         found = current or {}
         ident = found["id"]
         if wanted["state"] == "present":
-            command.run("systemctl", "start" if wanted["running"] else "stop", f"ceph-osd@{ident}", seconds=300)
+            if wanted["running"] is not None:
+                command.run("systemctl", "start" if wanted["running"] else "stop", f"ceph-osd@{ident}", seconds=300)
             return
         osd_create.stop_osd(ident)
         own = [part for part in self.parts if part["id"] == ident]
         for part in own:
-            self.take_away(part, part["kind"] in WIPED[wanted["wipe"]])
+            # With its label, a failing disk is not taken for an empty one.
+            self.take_away(part, part["disk"] not in self.failing and part["kind"] in WIPED[wanted["wipe"]])
         for name in (name for uuid in found["uuids"] for name in lvm.stale_volumes(uuid)):
             lvm.drop_device(name)
 

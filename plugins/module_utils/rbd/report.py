@@ -78,7 +78,9 @@ def managed_objects(cluster: Cluster) -> dict[str, Object]:
     for section in sections.values():
         section["options"] = {name: value for name, value in section["options"].items() if not PRIVATE.search(name)}
     managers = {name: manager | {"bcrypt_fails": bcrypt_fails()} for name, manager in objects(CephMgr).items()}
+    keys = [entry["entity"] for entry in cluster.command({"prefix": "auth export"})]
     return {
+        "served_keys": [name for name in keys if name.startswith(f"client.{SERVED}")],
         "ceph_config": sections,
         "ceph_mgr": managers,
         "ceph_pool": objects(CephPool),

@@ -175,6 +175,8 @@ class ServicesPlan(TypedDict):
     exports: dict[str, Object]  # the shares that NFS serves
     clients: dict[str, Object]  # services_clients, each with its `ceph_keys`
     users: list[Object]  # options of s3_user
+    s3_names: list[str]  # the users that the inventory has, or had
+    deleted_keys: list[str]  # those of clients that the inventory no longer has
     old_keys: list[str]  # those of metadata servers that are gone
 
 
@@ -347,6 +349,7 @@ class Plan(StorageParts, VmParts, IdentityParts):
     certificates: list[Object]  # options of tls_certificate for the nodes and the manager
     vm_pool: str  # the home of the records; with Ceph, also the pool for the VMs' disks
     ssh_keys: list[str]  # the public keys of the controller
+    logins: dict[str, Object]  # options of vm_logins, for the manager and each storage VM
     ha: HaPlan | None  # None without ha_enabled
     backup: BackupPlan | None  # None if the nodes need no program for backups or snapshots
     services: ServicesPlan | None  # None if there is nothing to set up or to remove

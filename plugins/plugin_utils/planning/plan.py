@@ -48,7 +48,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.planning.room import Pla
 from ansible_collections.cairn.hci.plugins.plugin_utils.services import plan as services
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage import disks, kinds, settings
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.pools import PoolPlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup, identity, mirror, storage_vms
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup, identity, logins, mirror, storage_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import VmPlan
 
 
@@ -150,6 +150,11 @@ def _new_voters(store: CephCluster | EtcdCluster) -> list[str]:
     return store["new_monitors"] if "new_monitors" in store else store["new_members"]
 
 
+def _everyone(inventory: Inventory, nodes: dict[str, NodePlan]) -> dict[str, Mapping[str, Any]]:
+    """What is known of each node, also of those that the inventory leaves out, in their order."""
+    return {name: nodes.get(name) or inventory.absent[name] for name in inventory.everyone()}
+
+
 def build(
     inventory: Inventory,
     store: CephCluster | EtcdCluster,
@@ -159,8 +164,7 @@ def build(
 ) -> Plan:
     """The plan."""
     nodes, mons = node_plans(inventory, devices), monitors(inventory)
-    by_name: dict[str, Mapping[str, Any]] = {**inventory.absent, **nodes}
-    everyone = {name: by_name[name] for name in inventory.everyone()}
+    everyone = _everyone(inventory, nodes)
     return {
         "fsid": store["fsid"],
         "secret_uuid": str(uuid.uuid5(uuid.UUID(store["fsid"]), "client.libvirt")),
@@ -177,6 +181,7 @@ def build(
         "certificates": _certificates(nodes) + manager.certificates(inventory),
         "vm_pool": first_pool(inventory),
         "ssh_keys": inventory.ssh_keys,
+        "logins": logins.plan(inventory),
         "ha": plan_ha(inventory.with_others(), nodes, where),
         "backup": backup.plan(inventory),
         "services": services.plan(inventory),

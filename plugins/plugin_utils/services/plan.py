@@ -12,7 +12,12 @@ import zlib
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, given
 from ansible_collections.cairn.hci.plugins.module_utils.services.cib import GATEWAYS
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, first_pool, monitors
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
+    Inventory,
+    answers,
+    first_pool,
+    monitors,
+)
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import ServicesPlan
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import notations
 from ansible_collections.cairn.hci.plugins.plugin_utils.services.clients import (
@@ -161,10 +166,24 @@ def _s3_user(name: str, client: Object) -> Object:
     return {"name": name, "access_key": client["access_key"] or name, "quota": client["quota"], "state": state}
 
 
+def _deleted_keys(inventory: Inventory) -> list[str]:
+    """The keys that the cluster has of clients that the inventory no longer has."""
+    there = {key for facts in answers(inventory) for key in (facts.get("objects") or {}).get("served_keys", [])}
+    declared = {key["name"] for name, one in served(inventory, "clients").items() for key in client_keys(name, one)}
+    return sorted(there - declared - set(inventory.cluster("ceph_keys") or {}))
+
+
+def _s3_names(inventory: Inventory) -> list[str]:
+    """All clients that have ever had the type s3. They can only be revoked while S3 runs, which may be much later."""
+    noted = {name for facts in answers(inventory) for name in facts["ceph"].get("s3_users", [])}
+    return sorted(noted | {name for name, one in served(inventory, "clients").items() if one["type"] == "s3"})
+
+
 def plan(inventory: Inventory) -> ServicesPlan | None:
     """The plan of the role services; None if it has nothing to set up or to remove."""
     clients, shares, there = served(inventory, "clients"), served(inventory, "shares"), installed_daemons(inventory)
-    if not (clients or shares or served(inventory, "pools") or any(there.values())):
+    deleted, s3_names = _deleted_keys(inventory), _s3_names(inventory)
+    if not (clients or shares or deleted or served(inventory, "pools") or any(there.values())):
         return None
     daemons, servers, exports = running_daemons(inventory), serving_nodes(inventory), nfs_exports(inventory)
     nodes: dict[str, Object] = {}
@@ -191,6 +210,9 @@ def plan(inventory: Inventory) -> ServicesPlan | None:
         "shares": [{"name": name, "quota": one["quota"], "state": one["state"]} for name, one in shares.items()],
         "exports": {name: share | {"access": _access(share)} for name, share in exports.items()},
         "clients": {name: one | {"ceph_keys": client_keys(name, one)} for name, one in clients.items()},
-        "users": [_s3_user(name, one) for name, one in clients.items()],
+        "users": [_s3_user(name, one) for name, one in clients.items()]
+        + [{"name": name, "state": "revoked"} for name in s3_names if name not in clients],
+        "s3_names": s3_names,
+        "deleted_keys": deleted,
         "old_keys": [f"mds.cairn.{name}" for name in retired],
     }

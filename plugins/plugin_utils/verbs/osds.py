@@ -43,16 +43,27 @@ def ask_for_osds(run: Run) -> Object:
     }
 
 
+def erasure(ids: list[int], daemons: Mapping[str, list[Object]]) -> str:
+    """Say which disks are erased, and which can't be. `daemons` has the OSDs of each host."""
+    found = [(host, one) for host, own in daemons.items() for one in own if one["id"] in ids and one["data"]]
+    disks = sorted({f"{disk} of {host}" for host, one in found for disk in one["data"]})
+    said = [f"Erasing the old data on {', '.join(disks)}. A hard disk takes hours."] if disks else []
+    if lost := names(ident for ident in ids if all(ident != one["id"] for _host, one in found)):
+        said.append(f"Not erased, because it is dead or gone: the disk of {lost}. Destroy it; don't give it away.")
+    return " ".join(said)
+
+
 def find_osds(run: Run) -> Object:
-    """Return the `hosts` that run OSDs: nodes, or the storage VMs that have their disks."""
+    """Return the `hosts` that run OSDs (nodes, or the storage VMs that have their disks), and their `erasure`."""
     asked = (*run.asked["osd_nodes"], *run.group("storage_vms"))
     hosts = [name for name in asked if "daemons" in run.result_of(name, "osd_node")]
-    remains = [one for name in hosts for one in run.result_of(name, "osd_node")["daemons"]]
+    daemons = {name: run.result_of(name, "osd_node")["daemons"] for name in hosts}
+    ids, remains = [int(word) for word in run.names("osd")], [one for own in daemons.values() for one in own]
     there = {one["id"] for one in (*run.result("osd_map")["osds"], *remains)}
-    if unknown := names(ident for ident in map(int, run.names("osd")) if ident not in there):
+    if unknown := names(ident for ident in ids if ident not in there):
         text = f"Nothing was changed: this cluster has no {unknown}; see playbooks/status.yml."
         run.refuse("unknown_osd", text, unknown, "osd")
-    return {"hosts": hosts}
+    return {"hosts": hosts, "erasure": erasure(ids, daemons)}
 
 
 def host_of(own: Mapping[str, Any], device: str) -> Host:

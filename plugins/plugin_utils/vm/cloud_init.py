@@ -79,9 +79,14 @@ def check_user(vm: Machine) -> Iterator[str]:
         )
 
 
+def login_user(vm: Machine) -> str:
+    """The user whom cloud-init creates."""
+    return str(vm.get("vm_user") or vm.user or "debian")
+
+
 def user_data(vm: Machine, keys: list[str]) -> Object:
     """The cloud-config: name, user and keys. vm_user_data may be secret, so it is added only when it is written."""
-    user = vm.get("vm_user") or vm.user or "debian"
+    user = login_user(vm)
     login: Object = {"name": user, "ssh_authorized_keys": keys}
     if user != "root":
         login |= {"sudo": "ALL=(ALL) NOPASSWD:ALL", "lock_passwd": True}

@@ -14,7 +14,9 @@ argument_specs:
         type: list
         elements: str
         default: []
-        description: Public SSH keys that may log in as root. One that leaves the list is removed. Other keys of root's stay.
+        description:
+          - Public SSH keys that may log in as root. One that leaves the list is removed. Other keys of root's stay.
+          - They also open the manager and the storage VMs, unless those have C(vm_ssh_keys).
       base_timezone:
         type: str
         description: The time zone, such as C(Europe/Berlin). If unset, it isn't changed.

@@ -120,6 +120,7 @@ argument_specs:
         default: {}
         description:
           - Additional clients by name, such as C(client.backup), each with options of M(cairn.hci.ceph_key).
+          - A client that you delete here loses its key. Keys that were never listed stay.
           - C(client.libvirt) is always created, and may use the images in all pools.
       ceph_config:
         type: dict

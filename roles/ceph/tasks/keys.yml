@@ -1,10 +1,16 @@
 ---
-- name: Create the Ceph keys
+- name: Create the Ceph keys, and revoke those that have left ceph_keys
   cairn.hci.ceph_key:
     client: mon.
     keyring: "{{ ceph_mon_keyring }}"
-    ceph_keys: "{{ ceph_node_keys + (ceph_guest_key | combine(lookup('cairn.hci.checked', 'ceph_keys'), recursive=true) | cairn.hci.named) }}"
+    ceph_keys: "{{ ceph_key_list }}"
     timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"
+  when: inventory_hostname in ceph_monitor_names
+
+- name: Note which keys are declared
+  cairn.hci.config_file:
+    path: /etc/ceph/ceph.declared-keys
+    content: "{{ ceph_declared_keys | join('\n') }}\n"
   when: inventory_hostname in ceph_monitor_names
 
 - name: Get the keys for nodes without a monitor

@@ -90,3 +90,8 @@ ceph_node_keys:
     owner: ceph
 ceph_guest_key:
   client.libvirt: {caps: {mon: profile rbd, osd: "{{ ceph_rbd_caps }}", mgr: "{{ ceph_rbd_caps }}"}}
+# The keys that go with their entry. An entry for one that the cluster itself needs only sets its caps.
+ceph_declared_keys: "{{ lookup('cairn.hci.checked', 'ceph_keys') | select('match', 'client[.](?!libvirt$|cairn-|bootstrap-|served[.])') | sort }}"
+ceph_key_list: >-
+  {{ ceph_node_keys + ceph_guest_key | combine(lookup('cairn.hci.checked', 'ceph_keys'), recursive=true) | cairn.hci.named
+     + cairn_node.ceph.declared_keys | difference(ceph_declared_keys) | sort | cairn.hci.named({'state': 'absent'}) }}

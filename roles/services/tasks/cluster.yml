@@ -1,5 +1,5 @@
 ---
-- name: Create the users of S3
+- name: Create and revoke the users of S3
   cairn.hci.s3_user:
     users: "{{ cairn_plan.services.users }}"
     timeout: "{{ _services_timeout }}"

@@ -30,6 +30,12 @@
   ansible.builtin.import_tasks: install.yml
   when: _services_here.daemons | length > 0
 
+- name: Note which users of S3 come from the inventory
+  cairn.hci.config_file:
+    path: /etc/ceph/ceph.s3-users
+    content: "{{ cairn_plan.services.s3_names | join('\n') }}\n"
+  when: cairn_plan.services.s3_names | length > 0
+
 - name: Set up shares, clients and gateways
   ansible.builtin.import_tasks: cluster.yml
   delegate_to: "{{ cairn_plan.speaker }}"

@@ -238,6 +238,7 @@ argument_specs:
         description:
           - Public SSH keys for O(vm_user). The default is the keys of the user who runs Ansible (C(~/.ssh/id_*.pub)), and the public half of
             C(ansible_ssh_private_key_file).
+          - A VM only takes them at its first start. The manager and the storage VMs follow later changes, too.
       vm_user_data:
         type: dict
         default: {}

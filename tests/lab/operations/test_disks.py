@@ -22,6 +22,11 @@ def is_empty(host, disk):
     return host.run(f"test -b {disk} && blkid --probe {disk}").rc == 2
 
 
+def has_data(host, disk):
+    """Whether the first GiB of a disk has anything but zeros after its label."""
+    return host.run(f"cmp --ignore-initial=8192 --bytes=1G {disk} /dev/zero").rc != 0
+
+
 def osds(site):
     """Return the UUID of each OSD by its ID. All must be in use."""
     found = site.ask("osd dump")["osds"]
@@ -39,12 +44,12 @@ def test_an_osd_that_a_pool_needs_is_not_removed(site, host):
 def test_an_osd_is_removed_and_its_disk_erased(site, play, host, record_property):
     node, before = host("node3"), osds(site)
     spare = osd_on(node, SPARE)
-    assert not is_empty(node, SPARE)
+    assert has_data(node, SPARE)
     site.hosts["node3"]["ceph_osd_devices"] = [ALL, f"!{SPARE}"]
-    record_property("an OSD removed", site.undisturbed(lambda: play("remove_osd", osd=spare, wipe=True)))
+    record_property("an OSD removed", site.undisturbed(lambda: play("remove_osd", osd=spare)))
     assert osds(site) == {osd: uuid for osd, uuid in before.items() if osd != spare}
     assert not node.service(f"ceph-osd@{spare}").is_running
-    assert is_empty(node, SPARE)
+    assert (is_empty(node, SPARE), has_data(node, SPARE)) == (True, False)
 
 
 def test_an_osd_keeps_its_number_on_a_new_disk(site, play, host, record_property):
@@ -56,6 +61,7 @@ def test_an_osd_keeps_its_number_on_a_new_disk(site, play, host, record_property
     assert after.keys() == before.keys()
     assert [one for one in before if after[one] != before[one]] == [osd]
     assert osd_on(node, SPARE) == osd
+    assert (has_data(node, SPARE), has_data(node, FIRST)) == (True, False)
     play("site", "--skip-tags=manager")
     assert osds(site) == after
 

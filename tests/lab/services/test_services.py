@@ -220,11 +220,8 @@ def test_a_node_without_storage_and_bmc_lets_go_of_the_address(cluster, lab, rec
 
 @pytest.mark.number(269)
 def test_one_run_replaces_a_secret_revokes_two_clients_and_opens_a_share(cluster, play):
-    users = {
-        "photos": {"type": "s3", "access_key": "photos-2"},
-        "small": {"type": "s3", "state": "absent"},
-        "k8s": {"type": "kubernetes", "state": "absent"},
-    }
+    # The lines of small and k8s are deleted.
+    users = {"photos": {"type": "s3", "access_key": "photos-2"}}
     shares = {"private": {"nfs": ["0.0.0.0/0"]}, "archive": {"state": "absent"}}
     play("site", "-t", "services", services_clients=users, services_shares=shares)
     cluster.refuses(f"{S3} ls", "InvalidAccessKeyId")

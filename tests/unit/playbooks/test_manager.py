@@ -42,13 +42,13 @@ def keys(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 @pytest.mark.parametrize("here", [False, True])
 def test_a_run_on_the_manager_keeps_the_collection_that_it_runs_from(play: Play, tmp_path: Path, here: bool) -> None:
-    """Even if somebody has edited it. The run ends at the next task, whose module the fake lacks."""
+    """Even if somebody has edited it. The run ends at the first task that needs a plan."""
     known = {"manager_collections": str(tmp_path), "cairn_node": {"files": {}}}
     options = ("--check", "-e", json.dumps(known | ({"_manager_is_here": True} if here else {})))
     role = {"ansible.builtin.import_role": {"name": "cairn.hci.manager", "tasks_from": "setup"}}
     plays = [{"hosts": "manager", "gather_facts": False, "tasks": [role]}]
     done = play(plays, HOSTS, {}, *options, "--start-at-task", "Install the collection")
-    assert "Configure the manager" in done.text
+    assert "Configure who may use the manager" in done.text
     assert ("Remove the old collection" in done.text) != here
 
 

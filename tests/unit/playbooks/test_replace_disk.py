@@ -31,6 +31,7 @@ def test_an_osd_moves_to_the_empty_disk_step_by_step(play: Play) -> None:
         ("ceph_osd_map", {"id": 3, "state": "destroyed"}),
         ("ceph_osd_daemon", {"id": 3, "state": "absent", "wipe": "db"}),
         ("ceph_osd_map", {"id": 3, "in": True, "by_size": True}),
+        ("ceph_osd_daemon", {"id": 3, "overwrite": True}),
         ("ceph_osd_map", {"id": 3, "replacing": False}),
     ]
     assert done.osds["3"] == world()["osds"]["3"] | {"uuid": "new-3"}
@@ -40,6 +41,13 @@ def test_check_mode_changes_nothing(play: Play) -> None:
     done = play("playbooks/replace_disk.yml", NODES, world(), "-e", "osd=3", "--check")
     assert done.status == 0, done.text
     assert done.osds == world()["osds"]
+    assert "Erasing the old data on /dev/sda of node1." in done.text
+
+
+def test_the_disk_of_a_removed_osd_is_erased(play: Play) -> None:
+    done = play("playbooks/remove_osd.yml", NODES, world(), "-e", "osd=3")
+    assert done.status == 0, done.text
+    assert done.calls[-1][2]["daemons"] == [{"id": 3, "state": "absent", "wipe": "all", "overwrite": True}]
 
 
 def test_no_osd_is_stopped_if_the_speaker_is_lost_before_it_is_empty(play: Play) -> None:

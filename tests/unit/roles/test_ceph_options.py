@@ -31,3 +31,14 @@ def test_options(
     monitors, everyone = found["mon"], found["global"]
     limit = monitors["mon_osd_down_out_subtree_limit"]
     assert [monitors[OUT], limit, everyone["ms_service_mode"], everyone[V1]] == expected
+
+
+def test_a_deleted_entry_of_ceph_keys_is_revoked(tmp_path: Path) -> None:
+    variables = {
+        "cairn_plan": {"ceph": {"rbd_pools": ["vms"]}},
+        "cairn_node": {"ceph": {"declared_keys": ["client.backup", "client.old"]}},
+        "ceph_keys": {name: {"caps": {"mon": "allow r"}} for name in ("client.backup", "client.libvirt", "mgr.node1")},
+    }
+    keys, declared = evaluate(tmp_path, "ceph", "[ceph_key_list, ceph_declared_keys]", variables, "node1")
+    assert [key["name"] for key in keys if key.get("state") == "absent"] == ["client.old"]
+    assert declared == ["client.backup"]

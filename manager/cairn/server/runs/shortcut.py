@@ -159,6 +159,9 @@ def scope_of(about: Sequence[str], edited: Edited, before: Declared, after: Decl
     only_images = set(edited.variables) == {IMAGES} and not vms
     if (len(vms) < len(about) or not about) and not only_images:
         return None
+    own = {*after.groups.get("manager", []), *after.groups.get("storage_vms", [])}
+    if "vm_ssh_keys" in edited.variables and not own.isdisjoint(vms):
+        return None  # Only a whole run logs in to them.
     new = [name for name in vms if name not in before.vms]
     return Scope(
         vms=vms,

@@ -268,7 +268,7 @@ DISK = {
     "_asked": {"osd_nodes": ["node1"]},
     "_replacement": {"host": "node1", "devices": ["/dev/sd*"]},
 }
-REMAINS = STORAGE_VM | {"store2": {"osd_node": {"daemons": [{"id": 4}]}}}
+REMAINS = STORAGE_VM | {"store2": {"osd_node": {"daemons": [{"id": 4, "data": []}]}}}
 
 
 @table(

@@ -129,3 +129,22 @@ def test_a_share_with_files_stays() -> None:
 def test_the_plan_of_a_user(changes: dict[str, Any], after: list[Any]) -> None:
     wanted = {"name": "one", "access_key": None, "quota": "1MiB", "state": "present"} | changes
     assert [one.after for one in S3User(CONNECTION).plan({"access_keys": ["one"], "quota": 2**20}, wanted)] == after
+
+
+def test_deleted_clients_lose_their_keys(cluster: Any) -> None:
+    cluster.nodes |= GOOD | {"ceph_keys": {"client.served.mine": {"caps": {"mon": "allow r"}}}}
+    keys = [f"client.served.{name}" for name in ("k8s", "mine", "cloud.glance", "old")]
+    cluster.facts["node1"]["objects"] = {"served_keys": keys}
+    cluster.facts["node2"]["ceph"]["s3_users"] = ["photos", "videos"]
+    services = cluster.plan()["services"]
+    assert services["deleted_keys"] == ["client.served.cloud.glance", "client.served.old"]
+    states = {one["name"]: one["state"] for one in services["users"]}
+    assert states == {"k8s": "revoked", "photos": "present", "videos": "revoked"}
+    assert services["s3_names"] == ["photos", "videos"]
+
+
+def test_the_last_client_loses_its_key_and_no_pool(cluster: Any) -> None:
+    pools = cluster.plan()["ceph"]["pools"]
+    cluster.facts["node1"]["objects"] = {"served_keys": ["client.served.old"]}
+    plan = cluster.plan()
+    assert (plan["services"]["deleted_keys"], plan["ceph"]["pools"]) == (["client.served.old"], pools)
