@@ -65,7 +65,7 @@ def unsafe(variables: dict[str, Any]) -> str:
 
 
 class Awx:
-    """AWX after awx.yml. Its project is a copy of this repository, with an inventory that is inside it."""
+    """AWX after awx.yml. Its project is a copy of this repository, with an inventory and a key inside it."""
 
     def __init__(self, folder: Path, inventory: Path, key: Path) -> None:
         self.folder, self.key, self.jobs = folder, key, []
@@ -77,6 +77,10 @@ class Awx:
             (self.project / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(ROOT / name, self.project / name, follow_symlinks=False)
         shutil.copytree(inventory.parent, self.project / source.parent, dirs_exist_ok=True)
+        # It stands for vm_ssh_keys, without which a job refuses VMs that nobody could log in to.
+        public = self.project / f"{key.relative_to(ROOT)}.pub"
+        public.parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy(f"{key}.pub", public)
         (folder / "home").mkdir()
         self.environment = {"PATH": f"{BIN}:/usr/bin:/bin", "HOME": str(folder / "home"), "LANG": "C.UTF-8"}
         command = [BIN / "ansible-inventory", "--list", "--export", "-i", source]

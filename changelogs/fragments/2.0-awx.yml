@@ -10,3 +10,7 @@ minor_changes:
 bugfixes:
   - The ``ssh`` commands that reach VMs in isolated networks and address pools use the user, key and arguments of the command line, as AWX passes them,
     and follow ``ansible_host_key_checking``.
+  - Cancelling a job of AWX, or killing a run with all its processes, cancels its migrations and its drain within 20 s.
+  - manager - A clone, an installed collection and AWX's project of the same commit no longer reinstall and restart the manager after each other, and
+    a job of AWX no longer removes the SSH keys with which the first user clones the inventory.
+  - The files on the nodes no longer depend on ``ansible_managed`` in a controller's ``ansible.cfg``.

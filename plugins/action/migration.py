@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Run the module migration. With `cancel_on_exit`, leave a process that tells the node when this run has ended."""
+"""Run the module migration. With `cancel_on_exit`, leave a process that tells the node that this run is alive."""
 
 from __future__ import annotations
 
@@ -9,7 +9,6 @@ import hashlib
 import socket
 from contextlib import suppress
 
-from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import ownership
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
@@ -29,13 +28,6 @@ class ActionModule(LibraryAction):
             # One for each node is enough, however many tasks the run has.
             with suppress(FileExistsError):
                 (run_lock.RUN / f"migrations-{hashlib.sha256(node.encode()).hexdigest()}").touch(exist_ok=False)
-                run_lock.at_end(lambda: self.execute(ownership.ending(args["run"])), run_lock.describe_run(task_vars))
+                commands = ownership.renewing(args["run"]), ownership.ending(args["run"])
+                run_lock.keep_running(self.execute_aside, run_lock.describe_run(task_vars), *commands)
         return self.run_module("migration", args, task_vars)
-
-    def execute(self, command: str) -> None:
-        """Run a shell command on the node, over a connection that leaves none behind."""
-        if self._connection.transport == "ssh":
-            given = self._connection.get_option("ssh_args") or ""
-            self._connection.set_option("ssh_args", f"-o ControlMaster=no {given}")
-        with suppress(AnsibleError, OSError):
-            self._low_level_execute_command(command)

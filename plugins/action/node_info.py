@@ -15,16 +15,12 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cairn.hci.plugins.module_utils.calls import failure
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.actions.patience import PatientAction
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library, run_lock
 
-# Uses the persistent connection if there is one, but doesn't open one for tasks to share, because that might predate a
-# reboot or a network change.
-ALONE = "-o ControlMaster=no "
 # Ansible loads this file before it forks. Otherwise, each host's process would compile the module's code.
 ENTRY = library.entry_of("node_info")
 
@@ -58,17 +54,8 @@ class ActionModule(PatientAction):
             result["node"]["run_began"] = began() + behind
             result["ansible_facts"] = {"cairn_node": result["node"]}
         if result.pop("locked", False):
-            run_lock.keep_lock(self.execute, args["run"])
+            run_lock.keep_lock(self.execute_aside, args["run"])
         return result
-
-    def execute(self, command: str) -> int | None:
-        """Run a shell command for the lock, and return its exit status; None if the server doesn't answer."""
-        if self._connection.transport == "ssh":
-            given = self._connection.get_option("ssh_args") or ""
-            self._connection.set_option("ssh_args", ALONE + given.removeprefix(ALONE))
-        with suppress(AnsibleError, OSError):
-            return int(self._low_level_execute_command(command)["rc"])
-        return None
 
     def clock(self) -> dict[str, float | None]:
         """Return the offset of the server's clock in seconds. As in NTP, the error is up to half the round trip."""

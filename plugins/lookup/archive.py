@@ -22,6 +22,12 @@ options:
     type: list
     elements: str
     default: ["."]
+  without:
+    description: Patterns for the paths of files to leave out. A C(*) also matches a slash.
+    type: list
+    elements: str
+    default: []
+    version_added: 2.0.0
   for_git:
     description:
       - Whether the archive is meant for a git repository. Then it also has the files that others in it mention, such as
@@ -49,6 +55,7 @@ _raw:
 
 import base64
 import hashlib
+from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
 
@@ -72,7 +79,9 @@ class LookupModule(LookupBase):
 
     def create(self, folder: Path) -> dict[str, Any]:
         """Pack a folder."""
-        found, for_git = dict(archive.find(folder, self.get_option("parts"))), self.get_option("for_git")
+        without, for_git = self.get_option("without"), self.get_option("for_git")
+        present = archive.find(folder, self.get_option("parts"))
+        found = {name: path for name, path in present if not any(fnmatchcase(name, one) for one in without)}
         files = read(found, for_git)
         if for_git:
             others = {name: folder / name for name in archive.mentioned(folder, files.values())}

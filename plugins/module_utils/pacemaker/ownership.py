@@ -3,16 +3,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """When the owner of requests has ended, so that this node's service cancels them; see cib_migrations.py.
 
-Such an owner has a file on the node that has made its requests. That is empty once the run has ended. Until then, it
-only exists for a run with the cluster's lock, whose release counts as its end. A run that is cut off has not ended.
+Such an owner has a file on the node that has made its requests. That is empty once the run has ended. A run that is
+killed with all its processes, as a job of AWX is, can't say so. So it also ends when its connection has closed, and its
+lease has run out: that of the cluster's lock, or else the time of its own file.
 
 Private to the collection.
 """
 
 from __future__ import annotations
 
-import fcntl
-import json
 import time
 import uuid
 from contextlib import suppress
@@ -25,6 +24,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_migrations
 FOLDER = Path("/run/cairn/migrations.owners")
 # How long an end is remembered: the module of an interrupted run may still be about to make its requests.
 REMEMBER_SECONDS = 600.0
+# What the file of a run without the lock says. That of another has the run's ID.
+OWN_LEASE = "lease"
 
 
 def unique(*, for_nodes: bool = False) -> str:
@@ -32,13 +33,9 @@ def unique(*, for_nodes: bool = False) -> str:
     return owner_named(uuid.uuid4().hex, for_nodes=for_nodes)
 
 
-def lock_holder() -> str | None:
-    """Return the ID of the run that has this node's lock; empty if the lock was released, None if that is unknown."""
-    with suppress(OSError, ValueError), lock.FILE.open(encoding="utf-8") as file:
-        # The file is empty for a moment whenever it is written.
-        fcntl.flock(file, fcntl.LOCK_SH)
-        return str(json.loads(file.read() or "{}").get("id", ""))
-    return None
+def lock_holder() -> str:
+    """Return the ID of the run that has this node's lock; empty if none has."""
+    return str((lock.current_holder() or {}).get("id", ""))
 
 
 def of_lock() -> str:
@@ -53,6 +50,21 @@ def of_lock() -> str:
     return owner
 
 
+def renewing(run: str) -> str:
+    """Return the shell command that renews the lease of a run until the connection ends."""
+    folder, name = quote(str(FOLDER)), quote(owner_named(run))
+    # The service must not see it empty. `echo` fails when the connection has ended.
+    begin = f"mkdir -p {folder} && cd {folder} && printf {OWN_LEASE} > {name}~ && mv {name}~ {name}"
+    return f"{begin} && while echo && touch {name}; do sleep {lock.RENEW_SECONDS}; done"
+
+
+def _has_lapsed(path: Path) -> bool:
+    """Whether a run has not said that it has ended, but has lost its lease."""
+    if (run := path.read_text(encoding="utf-8")) == OWN_LEASE:
+        return abs(time.time() - path.stat().st_mtime) > lock.LEASE_SECONDS
+    return bool(run) and run != lock_holder()
+
+
 def ending(run: str) -> str:
     """Return the shell command that says that a run has ended."""
     return f"mkdir -p {quote(str(FOLDER))} && : > {quote(str(FOLDER / owner_named(run)))}"
@@ -63,7 +75,7 @@ def ended() -> set[str]:
     found = set()
     for path in FOLDER.glob("*[!~]"):
         with suppress(FileNotFoundError):
-            if path.stat().st_size and lock_holder() == "":
+            if _has_lapsed(path):
                 path.write_bytes(b"")
             if (now := path.stat()).st_size:
                 continue

@@ -10,7 +10,9 @@ from __future__ import annotations
 
 import gc
 from collections.abc import Sequence
+from contextlib import suppress
 
+from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 from ansible_collections.cairn.hci.plugins.module_utils.calls import masked
@@ -21,6 +23,9 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library, run
 
 # Values of ansible_python_interpreter that mean Debian's Python, which runs the library.
 USUAL_PYTHON = ("auto", "python3", "/usr/bin/")
+# Uses the persistent connection if there is one, but doesn't open one for tasks to share, because that might predate a
+# reboot or a network change.
+ALONE = "-o ControlMaster=no "
 
 
 class LibraryAction(ActionBase):
@@ -52,6 +57,15 @@ class LibraryAction(ActionBase):
         if not waits:
             self._remove_tmp_path(remote_folder(self._connection))
         return result
+
+    def execute_aside(self, command: str) -> int | None:
+        """Run a shell command beside the run's tasks, and return its exit status; None if the server doesn't answer."""
+        if self._connection.transport == "ssh":
+            given = self._connection.get_option("ssh_args") or ""
+            self._connection.set_option("ssh_args", ALONE + given.removeprefix(ALONE))
+        with suppress(AnsibleError, OSError):
+            return int(self._low_level_execute_command(command)["rc"])
+        return None
 
     def of_run(self) -> dict[str, str]:
         """Return the variables of the environment that tell a module to which run it belongs."""

@@ -82,21 +82,28 @@ def keep_lock(execute: Callable[[str], int | None], run: Object) -> None:
 
     `execute` runs a shell command on the node, and returns its exit status; None if the node doesn't answer.
     """
-    _outlive(lambda: _hold(execute, run), lambda: execute(lock.release(run)))
+    _outlive(run, lambda: _hold(execute, run), lambda: execute(lock.release(run)))
 
 
-def at_end(last: Callable[[], object], run: Object) -> None:
-    """Do something when the run ends, however that happens; in a process of its own."""
+def keep_running(execute: Callable[[str], object], run: Object, meanwhile: str, last: str) -> None:
+    """Keep a shell command running on a node until the run ends, and then run another; in a process of its own."""
 
-    def await_end() -> None:
-        while RUN.exists() and _is_alive(run["process"]):
-            time.sleep(lock.LOOK)
+    def repeat() -> None:
+        while True:
+            execute(meanwhile)
+            time.sleep(lock.RENEW_SECONDS)
 
-    _outlive(await_end, last)
+    _outlive(run, repeat, lambda: execute(last))
 
 
-def _outlive(meanwhile: Callable[[], None], last: Callable[[], object]) -> None:
-    """Leave a process that does one thing until the run has ended, and then another."""
+def _outlive(run: Object, meanwhile: Callable[[], None], last: Callable[[], object]) -> None:
+    """Leave a process that does one thing until the run has ended, which interrupts it, and then another."""
+
+    def look(*_signal: object) -> None:
+        if not (RUN.exists() and _is_alive(run["process"])):
+            signal.setitimer(signal.ITIMER_REAL, 0)
+            raise Ended
+
     if os.fork():
         return
     try:
@@ -108,7 +115,10 @@ def _outlive(meanwhile: Callable[[], None], last: Callable[[], object]) -> None:
         gc.freeze()
         Display().verbosity = Display().log_verbosity = 0
         with suppress(Ended):
+            signal.signal(signal.SIGALRM, look)
+            signal.setitimer(signal.ITIMER_REAL, lock.LOOK, lock.LOOK)
             meanwhile()
+        signal.setitimer(signal.ITIMER_REAL, 0)
         signal.signal(signal.SIGALRM, signal.SIG_DFL)
         signal.alarm(PATIENCE)
         last()
@@ -117,34 +127,21 @@ def _outlive(meanwhile: Callable[[], None], last: Callable[[], object]) -> None:
 
 
 def _hold(execute: Callable[[str], int | None], run: Object) -> None:
-    """Hold the lock. Raise Ended as soon as the run has ended, although a command is running.
-
-    A laptop that was asleep may find that somebody else has begun to change the cluster. Then its run must end.
-    """
-
-    def look(*_signal: object) -> None:
-        if not (RUN.exists() and _is_alive(run["process"])):
-            raise Ended
-
-    signal.signal(signal.SIGALRM, look)
-    signal.setitimer(signal.ITIMER_REAL, lock.LOOK, lock.LOOK)
+    """Hold the lock. A laptop that was asleep may find that somebody else has it now; then its run must end."""
     lost = None
-    try:
-        while True:
-            taken = execute(lock.hold(run)) == lock.TAKEN
-            lost = (lost or time.monotonic()) if taken else None
-            # Another run that only tries to start gives way at once.
-            if lost and time.monotonic() - lost > 2 * lock.LEASE_SECONDS:
-                text = "Another run has taken over the cluster, so this one ends. Run it again after that one."
-                Display().display(text, color="red", stderr=True)
-                # ansible-playbook shows it, and must get to that.
-                time.sleep(1)
-                os.kill(run["process"], signal.SIGTERM)
-                raise Ended
-            # The connection was lost, for example because the node reboots.
-            time.sleep(lock.RENEW_SECONDS)
-    finally:
-        signal.setitimer(signal.ITIMER_REAL, 0)
+    while True:
+        taken = execute(lock.hold(run)) == lock.TAKEN
+        lost = (lost or time.monotonic()) if taken else None
+        # Another run that only tries to start gives way at once.
+        if lost and time.monotonic() - lost > 2 * lock.LEASE_SECONDS:
+            text = "Another run has taken over the cluster, so this one ends. Run it again after that one."
+            Display().display(text, color="red", stderr=True)
+            # ansible-playbook shows it, and must get to that.
+            time.sleep(1)
+            os.kill(run["process"], signal.SIGTERM)
+            return
+        # The connection was lost, for example because the node reboots.
+        time.sleep(lock.RENEW_SECONDS)
 
 
 def _is_alive(process: int) -> bool:

@@ -21,7 +21,7 @@
   cairn.hci.config_file:
     files: >-
       {{ manager_access_files + manager_has_users | ternary(manager_users_file, []) + manager_compares | ternary(manager_people_file, [])
-         + manager_ldap_file + manager_vault_file }}
+         + manager_git_file + manager_ldap_file + manager_vault_file }}
   vars:
     ansible_pipelining: true
   notify: Reload SSH

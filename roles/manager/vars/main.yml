@@ -38,7 +38,9 @@ manager_digest_key: "{{ preflight_digest_key | default('manager') }}"
 manager_collections: /usr/share/ansible/collections
 manager_collection: "{{ manager_collections }}/ansible_collections/cairn/hci"
 manager_collection_parts: [CHANGELOG.md, README.md, docs, manager, meta, playbooks, plugins, roles]
-manager_archive: "{{ lookup('cairn.hci.archive', role_path ~ '/../..', parts=manager_collection_parts) }}"
+# Only some controllers have these, so each would reinstall the manager after another: what builds the docs, and what pip and editors leave.
+manager_collection_others: [docs/*.py, manager/build/*, "*.egg-info/*", "*.pyc", "*.retry", "*.orig", "*.rej", "*.bak", "*~", "*#"]
+manager_archive: "{{ lookup('cairn.hci.archive', role_path ~ '/../..', parts=manager_collection_parts, without=manager_collection_others) }}"
 manager_digests: "{{ dict(cairn_node.files | zip(cairn_node.files.values() | map(attribute='digest'))) }}"
 
 # The manager logs in as root to nodes, storage VMs and itself. Its key isn't bound to its address (from=), because it would lock itself out
@@ -136,8 +138,6 @@ manager_access_files:
       {% for name in cairn_plan.nodes %}
       {{ hostvars[name].ansible_host | default(name) }}
       {% endfor %}
-  - path: /etc/cairn/authorized_keys
-    content: "{{ lookup('ansible.builtin.template', 'authorized_keys.j2') }}"
   - path: /etc/cairn/hooks/pre-receive
     content: "#!/bin/sh\nexec /usr/bin/python3 -P -m cairn.server.inventory.receive\n"
     mode: "0755"
@@ -154,7 +154,10 @@ manager_access_files:
   - path: /usr/local/share/man/man1/cairn.1
     content: "{{ lookup('ansible.builtin.file', (role_path | realpath) ~ '/../../manager/cairn.1', rstrip=false) }}"
 
-# VMs get the same keys from a run of the manager as from this one, unless this is AWX, which has nobody's keys.
+# AWX has nobody's keys, so it leaves those of the first user alone.
+manager_git_file: "{{ [manager_git_keys] if manager_has_users or awx_job_id is not defined else [] }}"
+manager_git_keys: {path: /etc/cairn/authorized_keys, content: "{{ lookup('ansible.builtin.template', 'authorized_keys.j2') }}"}
+# VMs get the same keys from a run of the manager as from this one, unless this is AWX.
 manager_people_file: "{{ [] if awx_job_id is defined else [manager_people_keys] }}"
 manager_people_keys: {path: /var/lib/cairn/.ssh/id_people.pub, content: "{{ cairn_plan.ssh_keys | map('regex_replace', '$', '\n') | join }}"}
 manager_users_file:

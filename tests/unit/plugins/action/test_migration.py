@@ -12,15 +12,13 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.runs import run_lock
 
 @pytest.mark.parametrize(("cancel", "check_mode", "processes"), [("yes", False, 1), (True, True, 0), (False, False, 0)])
 def test_one_process_says_that_the_run_has_ended(monkeypatch, tmp_path, cancel, check_mode, processes):
-    left, commands = [], []
+    commands = []
     monkeypatch.setattr(run_lock, "RUN", tmp_path)
-    monkeypatch.setattr(run_lock, "at_end", lambda last, _run: left.append(last))
+    monkeypatch.setattr(run_lock, "keep_running", lambda execute, _run, _meanwhile, last: execute(last))
     action = object.__new__(migration.ActionModule)
     action._task = SimpleNamespace(args={"cancel_on_exit": cancel}, check_mode=check_mode, delegate_to=None)
-    action._connection, action._low_level_execute_command = SimpleNamespace(transport="local"), commands.append
+    action.execute_aside = commands.append
     action.run_module = lambda _module, args, _variables: args
     first, second = (action.perform({"inventory_hostname": "node1"}) for _task in range(2))
-    for last in left:
-        last()
     assert (first, len(commands)) == (second, processes)
     assert all(one.endswith(cib_migrations.owner_named(first["run"])) for one in commands)

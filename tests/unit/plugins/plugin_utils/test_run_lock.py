@@ -60,8 +60,10 @@ def test_a_run_ends_when_another_one_has_taken_over(file: Path, monkeypatch: pyt
 
 def test_something_is_done_when_a_run_is_killed(tmp_path: Path) -> None:
     with subprocess.Popen(["sleep", "60"]) as main:
-        run_lock.at_end((tmp_path / "ended").touch, {"process": main.pid})
-        assert not wait((tmp_path / "ended").exists, 0.3, pause=0.05)
+        meanwhile = f"touch {tmp_path}/begun; while echo; do sleep 0.1; done"
+        run_lock.keep_running(execute, {"process": main.pid}, meanwhile, f"touch {tmp_path}/ended")
+        assert wait((tmp_path / "begun").exists, 10, pause=0.05)
+        assert not (tmp_path / "ended").exists()
         main.kill()
         assert wait((tmp_path / "ended").exists, 10, pause=0.05)
 

@@ -81,6 +81,34 @@ def test_the_release_of_the_lock_only_cancels_the_drain(living, run_module):
     assert (living.requests, cib_migrations.draining(living.cib)) == ({"b": "node2"}, set())
 
 
+@pytest.mark.parametrize("how", ["expires", "is taken over"])
+def test_the_drain_of_a_job_that_was_killed_with_all_its_processes_is_cancelled(living, run_module, how):
+    """Nobody releases its lock."""
+    living.ask(BOB, b="node2")
+    lock.try_lock({"id": "job"})
+    begin_drain(run_module, cancel_on_exit=True)
+    assert not look_after_ends(living)
+    os.utime(lock.FILE, (0, time.time() - lock.LEASE_SECONDS - 1))
+    if how == "is taken over":
+        lock.try_lock({"id": "next job"})
+    assert look_after_ends(living)
+    assert (living.requests, cib_migrations.draining(living.cib)) == ({"b": "node2"}, set())
+
+
+def test_the_migration_of_a_job_without_the_lock_lasts_as_long_as_its_connection(world, monkeypatch):
+    monkeypatch.setattr(lock, "RENEW_SECONDS", 0.01)
+    world.ask(ALICE, a="node2")
+    with subprocess.Popen(["sh", "-c", ownership.renewing("alice")], stdout=subprocess.PIPE) as loop:
+        loop.stdout.readline()
+        os.utime(ownership.FOLDER / ALICE, (0, 0))
+        while not (ownership.FOLDER / ALICE).stat().st_mtime:
+            assert loop.stdout.readline()
+        assert not look_after_ends(world)
+    os.utime(ownership.FOLDER / ALICE, (0, time.time() - lock.LEASE_SECONDS - 1))
+    assert look_after_ends(world)
+    assert world.requests == {}
+
+
 def test_a_request_that_replaces_another_one_is_carried_out(world):
     world.ask(ALICE, a="node2")
     world.ask(BOB, a="node3")
