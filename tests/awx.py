@@ -148,14 +148,15 @@ class Job:
                     with suppress(ProcessLookupError):
                         os.kill(process, signal_number)
         self.reader.join(30)
-        self.worker.communicate()
+        self.worker.wait()
+        self.worker.stdout.close()
 
     def _processes(self) -> list[int]:
-        """Those that the worker has started, also if they have left its session. All work in its folder."""
+        """Those that the worker has started, also if they have left its session."""
         found = []
         for folder in Path("/proc").glob("[0-9]*"):
             with suppress(OSError):
-                # ssh overwrites its environment with the name of its socket, which is in that folder, too.
+                # ssh overwrites its environment with the name of its socket, which is in the worker's folder.
                 marks = (f"POD={self.mark}", f"{self.worker.args[-1].partition('=')[2]}/cp/")
                 described = (folder / "environ").read_bytes() + (folder / "cmdline").read_bytes()
                 found += [int(folder.name)] if any(one.encode() in described for one in marks) else []

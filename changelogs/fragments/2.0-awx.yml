@@ -14,3 +14,5 @@ bugfixes:
   - manager - A clone, an installed collection and AWX's project of the same commit no longer reinstall and restart the manager after each other, and
     a job of AWX no longer removes the SSH keys with which the first user clones the inventory.
   - The files on the nodes no longer depend on ``ansible_managed`` in a controller's ``ansible.cfg``.
+  - An address such as ``192.168.010.020``, which the resolver reads as another one, is refused in ``ansible_host``, and for BMCs, vCenter, Xen pools, backups,
+    and servers for time, mail, UPS and LDAP. Write it without leading zeros.

@@ -57,14 +57,34 @@ def natural(name: str) -> list[str | int]:
     return [int(part) if number % 2 else part for number, part in enumerate(re.split(r"(\d+)", name))]
 
 
-def is_host(text: str) -> bool:
-    """Whether a text is an address or a host name. The resolver takes numbers such as 1 or 10.0.0.010 for others."""
+def is_wrong_address(text: str) -> bool:
+    """Whether a text is a number, but no address. The resolver takes 1 or 10.0.0.010 for some other address."""
+    is_number = re.fullmatch(r"[0-9]+|0x[0-9a-f]*", text.removesuffix(".").rpartition(".")[2], re.IGNORECASE)
+    return bool(is_number) and not _is_address(text)
+
+
+def _is_address(text: str) -> bool:
+    """Whether a text is an IPv4 or IPv6 address."""
     try:
         ipaddress.ip_address(text)
     except ValueError:
-        is_number = re.fullmatch(r"[0-9]*|0x[0-9a-f]*", text.removesuffix(".").rpartition(".")[2], re.IGNORECASE)
-        return bool(re.fullmatch(r"\w[\w-]*(\.[\w-]+)*\.?", text, re.ASCII)) and not is_number
-    return "%" not in text
+        return False
+    return True
+
+
+def is_host(text: str) -> bool:
+    """Whether a text is an address or a host name."""
+    if _is_address(text):
+        return "%" not in text
+    return bool(re.fullmatch(r"\w[\w-]*(\.[\w-]+)*\.?", text, re.ASCII)) and not is_wrong_address(text)
+
+
+def check_server(text: str, what: str) -> None:
+    """Raise ResourceError if a text begins with a wrong address, alone or in HOST:PORT, USER@HOST or a URL."""
+    found = re.match(r"(?:(?:rest|s3|sftp):)?(?:\w+://)?(?:[^/]*@)?([^:/\s]*)", text)
+    # The rest may be a password.
+    if found and is_wrong_address(found[1]) and not _is_address(text):
+        raise ResourceError(f"{what}: {found[1]} is not an address; write four numbers without leading zeros.")
 
 
 def in_brackets(address: object) -> str:

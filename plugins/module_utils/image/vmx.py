@@ -33,7 +33,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
 
 # One line, as open-vm-tools reads it in lib/dict/dictll.c: a value ends at its second quote, or else at a remark.
 SETTING = re.compile(r'^[ \t]*([\w.:-]+)[ \t]*=[ \t]*(?:"([^"\r\n]*)|([^#\r\n]*))', re.MULTILINE)
-EXTENT = re.compile(r'^\s*(?:RW|RDONLY|NOACCESS) +(\d{1,15}) +(\w+)(?: +"(.*)"(?: +(\d{1,15}))?)?', re.MULTILINE)
+EXTENT = re.compile(r'(?:RW|RDONLY|NOACCESS)\s+(\d{1,15})\s+(\w+)(?:\s+"([^"]*)"(?:\s+(\d{1,15}))?)?\s*(?:#.*)?')
+# What is left of the line of an extent, however it was damaged.
+LIKE_EXTENT = re.compile(r'(?:RW|RDONLY|NOACCESS)\b|[^#="]*".*\.vmdk"')
 # In the order in which VMware's firmware tries them.
 BUSES = ("ide", "scsi", "sata", "nvme")
 SHARED_BUSES = ("physical", "virtual")
@@ -91,7 +93,9 @@ def settings(text: str) -> Fields:
 
 def parse_descriptor(data: bytes) -> Descriptor:
     """Raise ResourceError, with the rest of a sentence that begins with the disk, unless it is all in plain files."""
-    keys, lines = settings(text := text_of(data)), EXTENT.findall(text)
+    keys = settings(text := text_of(data))
+    found = [EXTENT.fullmatch(line) for line in map(str.strip, re.split(r"[\n\0]", text)) if LIKE_EXTENT.match(line)]
+    lines = [one.groups("") for one in found if one]
     kinds = {kind for _size, kind, _name, _offset in lines}
     if keys.get("parentcid", "ffffffff").lower() != "ffffffff" or kinds & {"VMFSSPARSE", "SESPARSE"}:
         raise ResourceError(SNAPSHOT)
@@ -103,6 +107,8 @@ def parse_descriptor(data: bytes) -> Descriptor:
         raise ResourceError(RAW_DEVICE)
     if any("://" in name for _size, _kind, name, _offset in lines):
         raise ResourceError(VSAN)
+    if len(lines) < len(found):
+        raise ResourceError("has a damaged line for one of its files; copy it again")
     if not kinds or not (kinds <= {"VMFS", "FLAT"} or kinds == {"SPARSE"}):
         raise ResourceError("is not in a VMDK format that can be read; export the VM as OVA")
     extents = (
@@ -172,8 +178,9 @@ def drives(keys: Fields, present: list[str]) -> list[str]:
 
 
 def boot_place(keys: Fields) -> str:
-    """Return the place of the disk that the file names to boot from; empty if it names none."""
-    return keys.get("bios.hddorder", "").partition(",")[0].strip().lower()
+    """Return the place of the first disk that the file names to boot from, and that is still there; else empty."""
+    named = (one.strip() for one in keys.get("bios.hddorder", "").lower().split(","))
+    return next((one for one in named if is_on(keys.get(f"{one}.present")) and not is_cd(one, keys)), "")
 
 
 def is_cd(place: str, keys: Fields) -> bool:

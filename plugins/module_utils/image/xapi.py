@@ -24,6 +24,7 @@ from urllib.parse import urlencode, urlsplit
 from ansible_collections.cairn.hci.plugins.module_utils.command import PATIENCE, excerpt
 from ansible_collections.cairn.hci.plugins.module_utils.image.xapi_values import Value
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.units import check_server
 
 # The options of a module for the login to another hypervisor.
 LOGIN_OPTIONS = {
@@ -71,6 +72,7 @@ def digits_of(fingerprint: str, show: str = SHOW_FINGERPRINT) -> str:
 
 def connect(host: str, port: int, fingerprint: str, show: str = SHOW_FINGERPRINT) -> HTTPSConnection:
     """Return a connection to a host that has this fingerprint, or without one a certificate that this node trusts."""
+    check_server(host, "host")
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT) if fingerprint else ssl.create_default_context()
     if fingerprint:
         context.check_hostname, context.verify_mode = False, ssl.CERT_NONE

@@ -83,9 +83,10 @@ class OldVm:
         return [device for _key, device in sorted(self.devices.items()) if kind_of(device) == kind]
 
     def boot_key(self) -> int | None:
-        """Return the key of the disk that it names to boot from."""
+        """Return the key of the first disk that it names to boot from, and that is still there."""
         order = getattr(self.vm.get("config.bootOptions"), "bootOrder", ())
-        return next((one.deviceKey for one in order if kind_of(one).endswith("BootableDiskDevice")), None)
+        named = (one.deviceKey for one in order if kind_of(one).endswith("BootableDiskDevice"))
+        return next((key for key in named if key in self.devices), None)
 
     def hard_disks(self) -> list[Any]:
         """Return its disks, the boot disk first. But for IDE, the keys follow the order of vmx.BUSES and of units."""

@@ -16,6 +16,7 @@ from dataclasses import dataclass, field
 from subprocess import CompletedProcess
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.units import check_server
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.laptop import over_ssh
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import NODE_NAME
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
@@ -105,11 +106,9 @@ def addresses_of(servers: list[str], problems: Problems) -> list[str]:
     found = []
     for server in servers:
         try:
-            # The resolver would take 10.1 for 10.0.0.1.
-            if re.fullmatch(r"[\d.]+", server):
-                socket.inet_pton(socket.AF_INET, server)
+            check_server(server, "servers")
             found.append(socket.gethostbyname(server))
-        except (OSError, UnicodeError):
+        except (OSError, UnicodeError, ResourceError):
             problems.add(server, "this is neither an IPv4 address nor a name that has one; correct servers.")
     for address in sorted({one for one in found if found.count(one) > 1}):
         problems.add(address, "this server is named twice; name each one once.")

@@ -35,7 +35,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory impo
     manager_of,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.internals.quick_hostvars import quick
-from ansible_collections.cairn.hci.plugins.plugin_utils.read import vars_files
+from ansible_collections.cairn.hci.plugins.plugin_utils.read import servers, vars_files
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables, leaves, plain
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.literals import Finding, Literals
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.variable_names import Names
@@ -142,7 +142,8 @@ class Reader:
             key = name, id(values[name])
             if key not in self._checked:
                 wrong: list[str] = []
-                self._checked[key] = self.known.value(name, values[name], wrong.append), wrong, values[name]
+                value = self.known.value(name, values[name], wrong.append)
+                self._checked[key] = value, [*wrong, *servers.faults(name, value)], values[name]
             found[name], sentences, _value = self._checked[key]
             self.problems.extend(host, sentences)
         return found
@@ -156,6 +157,7 @@ class Reader:
         reached, user, key_file = (
             next((str(values[one]) for one in names if values.get(one)), None) for names in LOGIN
         )
+        self.problems.extend(name, servers.faults("ansible_host", reached))
         values = {variable: value for variable, value in values.items() if variable not in _LOGIN_NAMES}
         given = frozenset(variable for variable, value in values.items() if value is not None)
         checked = self.checked(name, values)

@@ -38,8 +38,8 @@ manager_digest_key: "{{ preflight_digest_key | default('manager') }}"
 manager_collections: /usr/share/ansible/collections
 manager_collection: "{{ manager_collections }}/ansible_collections/cairn/hci"
 manager_collection_parts: [CHANGELOG.md, README.md, docs, manager, meta, playbooks, plugins, roles]
-# Only some controllers have these, so each would reinstall the manager after another: what builds the docs, and what pip and editors leave.
-manager_collection_others: [docs/*.py, manager/build/*, "*.egg-info/*", "*.pyc", "*.retry", "*.orig", "*.rej", "*.bak", "*~", "*#"]
+# Controllers differ in these, and would reinstall the manager after each other: what builds the docs, and what tests, pip and editors leave.
+manager_collection_others: [docs/*.py, docs/results/*, manager/build/*, "*.egg-info/*", "*.pyc", "*.retry", "*.orig", "*.rej", "*.bak", "*~", "*#"]
 manager_archive: "{{ lookup('cairn.hci.archive', role_path ~ '/../..', parts=manager_collection_parts, without=manager_collection_others) }}"
 manager_digests: "{{ dict(cairn_node.files | zip(cairn_node.files.values() | map(attribute='digest'))) }}"
 

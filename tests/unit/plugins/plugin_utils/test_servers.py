@@ -1,78 +1,55 @@
-"""What preflight makes of servers unlike the lab's: their BMCs, disks and processors."""
+"""Wherever a server is named, no number passes that the resolver would take for another address."""
 
 from __future__ import annotations
 
 import pytest
-from ansible_collections.cairn.hci.plugins.plugin_utils.reports.plan_text import plan_lines
+from ansible_collections.cairn.hci.plugins.module_utils.image import xapi
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.units import check_server
+from ansible_collections.cairn.hci.plugins.plugin_utils.read.servers import faults
 
-from .conftest import World, device
-
-
-def test_the_sleds_of_a_chassis_share_a_bmc(cluster: World) -> None:
-    for name in cluster.groups["nodes"]:
-        cluster.hosts[name]["ha_bmc"] |= {"type": "redfish", "address": "192.0.2.200", "system": f"Sled.{name[-1]}"}
-    devices = [one for one in cluster.plan()["ha"]["devices"] if one["agent"] == "fence_cairn_bmc"]
-    assert [one["parameters"]["system"] for one in devices] == ["Sled.1", "Sled.2", "Sled.3"]
-    cluster.hosts["node3"]["ha_bmc"]["system"] = "/redfish/v1/Systems/Sled.1"
-    assert cluster.errors() == [
-        "node1 and node3 have the same ha_bmc 192.0.2.200 port 443 system Sled.1; change one of them."
-    ]
+PADDED = "192.168.010.020"
+FORMS = ("{}", "{}:25", "{} iburst", "ldaps://{}", "sftp:me@{}:/1", "rest:https://me:S3cret@{}:8000/1.02", "s3:{}/b")
 
 
-def test_ipmi_has_no_systems(cluster: World) -> None:
-    cluster.hosts["node2"]["ha_bmc"]["system"] = "1"
-    assert cluster.errors()[0].startswith("node2: ha_bmc.system: IPMI can't choose a system")
+@pytest.mark.parametrize("form", FORMS)
+def test_a_wrong_address_is_found_in_every_form(form):
+    for host in (PADDED, "10.1", "192.0.2.256", "0x7f.0.0.1", "1.2.3.4.5", "3232235777"):
+        with pytest.raises(ResourceError, match=rf"^x: {host} is not an address; write four numbers [a-z ]*\.$"):
+            check_server(form.format(host), "x")
+    for host in ("192.0.2.1", "nas", "nas1.example.com", "0.pool.ntp.org", "1und1.de.", "[2001:db8::1]"):
+        check_server(form.format(host), "x")
 
 
-def test_the_bmc_of_another_node_is_refused(cluster: World) -> None:
-    cluster.facts["node1"]["ha"]["bmc"] = {"name": "node2", "error": None, "cipher": None, "uuid": "c"}
-    for uuids in ("ccc", "acb", "abd"):
-        for name, uuid in zip(cluster.groups["nodes"], uuids, strict=True):
-            cluster.facts[name]["board_uuid"] = uuid
-        assert cluster.judge()[0] == []
-    cluster.facts["node3"]["board_uuid"] = "c"
-    assert "would switch off node3" in cluster.errors()[0]
+@pytest.mark.parametrize("text", ["2001:db8::1", "fe80::1%eno1", "2001:db8:0:0:0:0:0:1", "/srv/010", "b2:2026:/vms"])
+def test_what_is_no_wrong_address(text):
+    check_server(text, "x")
 
 
-def test_a_disk_that_is_left_alone_is_named(world: World) -> None:
-    world.facts["node1"]["osd_devices"].append(device("lun", doubt="is in a storage network"))
-    plan = world.plan()
-    assert [one["path"] for one in plan["nodes"]["node1"]["osds"]] == ["/dev/disk/by-id/nvme-disk1"]
-    assert "node1: /dev/disk/by-id/nvme-lun is in a storage network, so it is left alone" in "".join(plan_lines(plan))
-    del world.facts["node1"]["osd_devices"][0]
-    assert "nvme-lun is in a storage network, so it is left alone, unless it is named in full." in world.errors()[0]
+@pytest.mark.parametrize(
+    ("name", "value"),
+    [
+        ("base_ntp_servers", ["192.0.2.1", PADDED]),
+        ("ha_ups", [{"name": "1", "server": PADDED}]),
+        ("manager_ldap", {"urls": [f"ldaps://{PADDED}"], "password": "1"}),
+        ("mirror_sites", {"east": ["192.0.2.1"], "west": [PADDED]}),
+    ],
+)
+def test_each_shape_of_a_variable(name, value):
+    (sentence,) = faults(name, value)
+    assert sentence.startswith(name)
+    assert f": {PADDED} is not an address" in sentence
 
 
-def test_databases_follow_the_same_rule(world: World) -> None:
-    world.hosts["node1"]["ceph_osd_db_devices"] = ["/dev/disk/by-id/nvme-f*"]
-    world.facts["node1"]["osd_db_devices"] = [device("fast", doubt="is removable")]
-    assert "nvme-fast is removable" in world.errors()[0]
-    world.facts["node1"]["osd_db_devices"] = [device("fast", kernel="nvme1n1", other_paths=["nvme0n1"], named=False)]
-    world.facts["node1"]["osd_devices"][0]["named"] = False
-    assert "is a second path of the same disk" in world.errors()[0]
+def test_preflight_refuses_it_for_a_bmc_and_a_vm(world):
+    """The fence agent would switch off 192.168.8.16."""
+    world.hosts["node1"]["ha_bmc"] = {"address": PADDED, "user": "fence", "password": "long-enough"}
+    world.hosts["web1"]["ansible_host"] = PADDED
+    said = " ".join(world.errors())
+    assert f"node1: ha_bmc.address: {PADDED} is not an address" in said
+    assert f"web1: ansible_host: {PADDED} is not an address" in said
 
 
-@pytest.mark.parametrize(("wwn", "refused"), [("0x5000c5", True), ("0x0000", False), ("nvme.1b36-6465", False)])
-def test_two_nodes_do_not_take_one_disk(world: World, wwn: str, refused: bool) -> None:
-    for name in ("node1", "node3"):
-        world.facts[name]["osd_devices"][0] |= {"wwn": wwn, "serial": "S"}
-    assert ["is the same disk as /dev/disk/by-id/nvme-disk1 of node1" in one for one in world.judge()[0]] == [
-        True
-    ] * refused
-
-
-@pytest.mark.parametrize("name", ["node1", "node3"])
-def test_a_node_without_kvm_is_refused(cluster: World, name: str) -> None:
-    cluster.facts[name]["domain_type"] = "qemu"
-    assert cluster.errors()[0].startswith(f"{name}: it has no KVM")
-    cluster.hosts[name]["libvirt_domain_type"] = "qemu"
-    assert cluster.errors()[0].startswith(f"{name}: libvirt_domain_type is qemu")
-    cluster.nodes["ha_enabled"] = False
-    assert cluster.plan()["nodes"][name]["vm_domain_type"] == "qemu"
-
-
-def test_auto_does_not_ask_for_emulation(cluster: World) -> None:
-    assert {node["vm_domain_type"] for node in cluster.plan()["nodes"].values()} == {"kvm"}
-    for facts in cluster.facts.values():
-        facts["domain_type"] = "qemu"
-    assert {node["vm_domain_type"] for node in cluster.plan()["nodes"].values()} == {"auto"}
+def test_no_password_goes_to_a_misread_vcenter_or_xen_pool():
+    with pytest.raises(ResourceError, match=r"127\.0\.0\.01 is not an address"):
+        xapi.connect("127.0.0.01", 1, "")

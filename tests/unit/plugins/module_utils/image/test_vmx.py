@@ -198,3 +198,45 @@ def test_damaged_files_give_a_machine_or_a_sentence(tmp_path):
         with suppress(ResourceError):
             read += all(disk["size"] <= MIB for disk in read_machine(str(tmp_path / "a.vmx"))["disks"])
     assert 100 < read < 300
+
+
+def generated_extents(dice):
+    """Extents, and their lines as people and other programs write them."""
+    names = [f"{dice.choice(('a', 'my disk', 'b#1', 'c=d'))}-f{number}.vmdk" for number in range(dice.randint(1, 4))]
+    wanted = tuple(vmx.Extent(512 * dice.randint(1, 1 << 33), False, name, 512 * dice.randrange(3)) for name in names)
+    gap, end = dice.choice((" ", "  ", "\t")), dice.choice(("", " ", "\r", ' # "old.vmdk" 7'))
+    words = (("RW", str(one.size // 512), "FLAT", f'"{one.name}"', str(one.offset // 512)) for one in wanted)
+    return wanted, [gap.join(one) + end for one in words]
+
+
+def test_generated_descriptors_give_their_extents():
+    dice = random.Random(103)
+    for _round in range(300):
+        wanted, lines = generated_extents(dice)
+        text = "\n".join(["# Disk DescriptorFile", '# RW 1 FLAT "gone.vmdk" 0', *lines, 'ddb.note = "x.vmdk"'])
+        assert vmx.parse_descriptor(text.encode() + bytes(dice.randrange(3))).extents == wanted, text
+
+
+def test_a_damaged_extent_is_never_left_out():
+    """The disk would be shorter, and all data behind that place would move."""
+    dice, refused = random.Random(103), 0
+    for _round in range(500):
+        wanted, lines = generated_extents(dice)
+        at = dice.randrange(1, len(lines[0]))
+        lines[0] = lines[0][:at] + dice.choice(("", "x", '"', " ", "-", "\xff")) + lines[0][at + 1 :]
+        try:
+            assert len(vmx.parse_descriptor("\n".join(lines).encode()).extents) == len(wanted), lines
+        except ResourceError:
+            refused += 1
+    assert 100 < refused < 500
+
+
+@pytest.mark.timeout(10)
+def test_a_descriptor_of_empty_lines_is_refused_at_once():
+    with pytest.raises(ResourceError, match="not in a VMDK format"):
+        vmx.parse_descriptor(b"\n" * (MIB // 4))
+
+
+def test_a_boot_disk_that_is_gone_gives_way_to_the_next():
+    keys = vmx.settings(f'{VMX}\nnvme0:0.present = "TRUE"\nbios.hddOrder = "scsi0:1, sata0:0, NVMe0:0, scsi0:0"')
+    assert vmx.drives(keys, ["scsi0:0", "nvme0:0"]) == ["nvme0:0", "scsi0:0"]

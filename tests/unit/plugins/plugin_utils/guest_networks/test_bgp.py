@@ -2,7 +2,12 @@
 
 from __future__ import annotations
 
+import random
+import struct
+from contextlib import suppress
+
 import pytest
+from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.bgp import is_route_target
 
 SWITCH = {"address": "192.0.2.1", "asn": 65000}
 
@@ -93,3 +98,32 @@ def test_one_frr_has_one_number_and_one_session_with_an_address(evpn):
 def test_a_route_target_may_have_an_address(evpn):
     evpn.nodes["network_overlays"]["red"] |= {"evpn": True, "route_target": "192.0.2.250:100"}
     assert "192.0.2.250:100" in str(evpn.plan())
+
+
+def fits_in_six_bytes(text):
+    """Whether one of BGP's three layouts holds exactly this text."""
+    try:
+        numbers = [int(one) for one in text.replace(".", ":").split(":")]
+    except ValueError:
+        return False
+    for layout, form in (("!HI", "{}:{}"), ("!IH", "{}:{}"), ("!4BH", "{}.{}.{}.{}:{}")):
+        with suppress(struct.error):
+            if form.format(*struct.unpack(layout, struct.pack(layout, *numbers))) == text:
+                return numbers[-1] > 0
+    return False
+
+
+def test_generated_and_damaged_route_targets(evpn):
+    dice, valid = random.Random(103), 0
+    edges = (0, 1, 100, 255, 256, 65535, 65536, 2**32 - 1, 2**32)
+    for number in range(3000):
+        first = dice.choice((dice.choice(edges), ".".join(str(dice.choice(edges[:5])) for _part in range(4))))
+        text = f"{first}:{dice.choice(edges)}"
+        at = dice.randrange(len(text))
+        text = dice.choice((text, text[:at] + dice.choice(("", *"0.:-x \n\u0663")) + text[at + dice.randrange(2) :]))
+        assert is_route_target(text) == fits_in_six_bytes(text), text
+        valid += is_route_target(text)
+        if number < 10:
+            evpn.nodes["network_overlays"]["blue"]["route_target"] = text
+            assert len(evpn.judge()[0]) == (not fits_in_six_bytes(text)), text
+    assert 300 < valid < 2700
