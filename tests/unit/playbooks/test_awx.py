@@ -58,7 +58,7 @@ def test_backup_and_manager_get_the_hosts_file_of_the_project(tmp_path: Path) ->
 
 def test_an_inventory_that_awx_can_not_read_is_refused(tmp_path: Path) -> None:
     """AWX has no vault password when it reads the inventory."""
-    (tmp_path / "hosts").write_text("nodes: {hosts: {node1: }}\n")
+    (tmp_path / "hosts").write_text("nodes: {hosts: {node1: {ansible_host: 127.0.0.1, ansible_port: 1}}}\n")
     (tmp_path / "secrets.yml").write_text("$ANSIBLE_VAULT;1.1;AES256\n")  # Only jobs look it up.
     (tmp_path / "group_vars").mkdir()
     (tmp_path / "group_vars/other.yml").write_text("$ANSIBLE_VAULT;1.1;AES256\n")

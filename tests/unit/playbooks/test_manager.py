@@ -115,8 +115,9 @@ def test_an_outdated_inventory_undoes_nothing(
         ({}, "hosts.yml differ. Launch the job again."),
         ({}, ""),
         ({"inventory_dir": "{{ ansible_inventory_sources[0] | dirname }}"}, "can't find the files of its"),
+        ({"_awx_job": {"commit": "1", "unshared": ["host_vars/a"]}}, "changes to host_vars/a have no effect"),
     ],
-    ids=["outdated", "current", "without-files"],
+    ids=["outdated", "current", "without-files", "changed-in-the-project"],
 )
 def test_a_job_of_awx_undoes_nothing(
     play: Play, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, job: dict[str, str], said: str
