@@ -96,6 +96,7 @@
           ansible.builtin.import_role:
             name: cairn.hci.vm
           vars:
+            _only_vms: "{{ vmware_arrived.ready }}"
             _vm_left_out: "{{ vmware_arrived.spared }}"
       # Those that run still need their disks.
       rescue:

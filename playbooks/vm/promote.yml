@@ -72,6 +72,8 @@
   gather_facts: false
   any_errors_fatal: true
   max_fail_percentage: 0
+  vars:
+    _only_vms: "{{ hostvars[_asked.speaker].promote_taken.vms | map(attribute='name') | list }}"
   roles:
     - cairn.hci.vm
   post_tasks:

@@ -76,6 +76,7 @@
   any_errors_fatal: true
   max_fail_percentage: 0
   vars:
+    _only_vms: ["{{ _asked.vm }}"]
     _vm_left_out: ["{{ _asked.vm }}"]
   roles:
     - {role: cairn.hci.vm, tags: vm}

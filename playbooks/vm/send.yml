@@ -54,6 +54,8 @@
   gather_facts: false
   any_errors_fatal: true
   max_fail_percentage: 0
+  vars:
+    _only_vms: ["{{ _asked.vm }}"]
   roles:
     - {role: cairn.hci.vm, tags: vm}
 

@@ -88,6 +88,24 @@ def test_the_rules_of_its_networks_are_loaded_again_when_a_vm_has_arrived(play, 
     assert ticket("arrived") in done.text
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize(("playbook", "stage"), [("send", "arrived"), ("receive", "given")])
+def test_a_move_leaves_other_vms_alone(play, world, tmp_path, playbook, stage):
+    (tmp_path / "image").write_bytes(bytes(510) + b"\x55\xaa" + bytes(512))
+    cluster = World(tmp_path / "image")
+    cluster.available()
+    world["plan"] = json.loads(json.dumps(cluster.plan()))
+    assert "db1" in world["plan"]["vms"]
+    world["sent"] = [step("left", variables=VARIABLES)]
+    world["received"] = [step("arrived", declared={"variables": VARIABLES, "group": "vms", "ruled": True})]
+    inventory = NODES | {"vms": {"hosts": {"web1": None, "db1": None}}}
+    done = play(f"playbooks/vm/{playbook}.yml", inventory, world, "-e", f"vm=web1 ticket={ticket(stage)}")
+    assert done.status == 0, done.text
+    steps = [call[2] for call in done.calls if call[0] == "vm_steps"]
+    assert steps
+    assert "db1" not in json.dumps(steps)
+
+
 def test_the_other_inventory_must_exist(play):
     done = play("playbooks/vm/move_to_cluster.yml", NODES, {}, "-e", "vm=web1 to=/no/such/hosts")
     assert (done.status != 0, done.calls) == (True, [])
