@@ -16,6 +16,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake, 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Refusal
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
 
+# The variables that say how much the nodes may promise.
+MEMORY_LIMIT = "libvirt_memory_overcommit"
+CPU_LIMIT = "libvirt_cpu_overcommit"
+
 
 @dataclass(frozen=True)
 class VmNeeds:
@@ -79,14 +83,14 @@ def check_sizes(nodes: list[NodeRoom], vms: list[VmNeeds]) -> list[str]:
                     about=vm.name,
                 )
             )
-    for what, needed, there, text in (
-        (" of memory", sum(vm.memory for vm in vms), sum(node.memory for node in nodes), human),
-        (" vcpus", sum(vm.vcpus for vm in vms), int(sum(node.vcpus for node in nodes)), str),
+    for what, needed, there, text, limit in (
+        (" of memory", sum(vm.memory for vm in vms), sum(node.memory for node in nodes), human, MEMORY_LIMIT),
+        (" vcpus", sum(vm.vcpus for vm in vms), int(sum(node.vcpus for node in nodes)), str, CPU_LIMIT),
     ):
         if needed > there and new and not errors:
             errors.append(
                 f"All VMs together need {text(needed)}{what}, but the cluster has only {text(there)} for VMs; "
-                "make VMs smaller, or add a node."
+                f"make VMs smaller, add a node, or raise {limit}."
             )
     return errors
 
@@ -121,7 +125,7 @@ def place(nodes: list[NodeRoom], vms: list[VmNeeds]) -> dict[str, str]:
         mistake(
             "",
             f"{vm.name}: no node has {human(vm.memory)} of memory and {vm.vcpus} vcpus left; make VMs smaller, move "
-            "some with vm_node, or add a node.",
+            f"some with vm_node, add a node, raise {MEMORY_LIMIT}, or raise {CPU_LIMIT}.",
             about=vm.name,
         )
         for vm in homeless
@@ -150,7 +154,7 @@ def _no_room(vm: VmNeeds, node: NodeRoom) -> str:
     return mistake(
         "",
         f"{vm.name}: it needs {human(vm.memory)} of memory and {vm.vcpus} vcpus, but {node.name} ({why}) has only "
-        f"{human(max(node.memory, 0))} and {max(node.vcpus, 0):g} left; make VMs smaller, or stop it and set another "
-        "vm_node.",
+        f"{human(max(node.memory, 0))} and {max(node.vcpus, 0):g} left; make VMs smaller, raise "
+        f"{MEMORY_LIMIT if vm.memory > node.memory else CPU_LIMIT}, or stop it and set another vm_node.",
         about=vm.name,
     )

@@ -22,7 +22,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import o
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, human, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import NodeRoom, VmNeeds, place
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import MEMORY_LIMIT, NodeRoom, VmNeeds, place
 from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.reserve import (
     GIB,
     advised_reserve,
@@ -154,9 +154,9 @@ class Room:
     def settle(self, problems: Problems) -> Placement | None:
         """Place the VMs within the advised reserves if they fit, or else within the least ones."""
         for vm in self.too_large:
+            text = f"vm_memory: {vm.get('vm_memory')} is more than any of its nodes has; lower it."
             problems.add(
-                vm.name,
-                mistake("vm_memory", f"vm_memory: {vm.get('vm_memory')} is more than any of its nodes has; lower it."),
+                vm.name, mistake("vm_memory", f"{text} libvirt_memory_overcommit only makes room for more VMs.")
             )
         if self.too_large:
             return None
@@ -262,7 +262,9 @@ class Room:
         pages = {name: NodeRoom(name, huge_pages(node).get(size, 0), 0) for name, node in self.nodes.items()}
         short = Problems()
         self.fit(list(pages.values()), needs, short)
-        problems.extend("", (f"In huge pages of {size}: {sentence}" for sentence in short.sentences()))
+        # Huge pages are not overcommitted.
+        sentences = (one.replace(f"raise {MEMORY_LIMIT}", "reserve more pages") for one in short.sentences())
+        problems.extend("", (f"In huge pages of {size}: {sentence}" for sentence in sentences))
         wanted = Counter[frozenset[str] | None]()
         for vm in needs:
             wanted[vm.among] += vm.memory if vm.name in self.free else 0

@@ -329,8 +329,8 @@ CASES = {
     ),
     "larger than the cluster": (
         both(*(add("vms", f"big{n}", ansible_host=f"192.0.2.{200 + n}", vm_memory="24GiB") for n in range(4))),
-        "All VMs together need 99.8 GiB of memory, but the cluster has only 78 GiB for VMs; make VMs smaller, or "
-        "add a node.",
+        "All VMs together need 99.8 GiB of memory, but the cluster has only 78 GiB for VMs; make VMs smaller, add "
+        "a node, or raise libvirt_memory_overcommit.",
     ),
     "more than its node": (
         both(
@@ -339,7 +339,7 @@ CASES = {
             put("hosts", "db1", "vm_memory", "25GiB"),
         ),
         "web1: it needs 2.12 GiB of memory and 2 vcpus, but node1 (vm_node) has only 864 MiB and 31 left; make VMs "
-        "smaller, or stop it and set another vm_node.",
+        "smaller, raise libvirt_memory_overcommit, or stop it and set another vm_node.",
     ),
     "unknown node": (
         put(*WEB, "vm_node", "node4"),

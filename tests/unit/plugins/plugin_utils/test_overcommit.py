@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import pool_room
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import NodeRoom, VmNeeds, check_sizes
 
 from .test_sizes import GIB, exists, room
 
@@ -21,7 +22,7 @@ def test_memory_beside_the_reserve_and_huge_pages_is_multiplied(cluster):
 def test_vms_fit_together_that_otherwise_do_not(world):
     for vm in ("web1", "db1"):
         world.hosts[vm] |= {"vm_memory": "16GiB", "vm_node": "node1"}
-    assert "node1" in world.errors()[0]
+    assert "raise libvirt_memory_overcommit" in world.errors()[0]
     world.nodes["libvirt_memory_overcommit"] = 1.5
     assert world.plan()["vms"]["db1"]["node"] == "node1"
     world.nodes["libvirt_memory_overcommit"] = 150
@@ -31,7 +32,14 @@ def test_vms_fit_together_that_otherwise_do_not(world):
 def test_a_single_vm_must_fit_into_real_memory(world):
     world.nodes["libvirt_memory_overcommit"] = 2
     world.hosts["web1"]["vm_memory"] = "31GiB"
-    assert world.errors() == ["web1: vm_memory: 31GiB is more than any of its nodes has; lower it."]
+    (error,) = world.errors()
+    assert error.startswith("web1: vm_memory: 31GiB is more than any of its nodes has; lower it. libvirt_memory_over")
+
+
+@pytest.mark.parametrize(("memory", "vcpus", "kind"), [(3 * GIB, 1, "memory"), (GIB, 3, "cpu")])
+def test_a_refusal_for_all_vms_together_names_the_variable(memory, vcpus, kind):
+    (error,) = check_sizes([NodeRoom("node1", 4 * GIB, 4)], [VmNeeds(name, memory, vcpus) for name in "ab"])
+    assert error.endswith(f"or raise libvirt_{kind}_overcommit.")
 
 
 def test_a_vm_stays_off_nodes_that_only_have_room_on_paper(cluster):

@@ -263,7 +263,7 @@ CASES: dict[str, tuple[Change, str]] = {
     "a small node": (
         put("facts", "node1", "memory", 7 * GIB),
         "store1: it needs 5.94 GiB of memory and 2 vcpus, but node1 (vm_node) has only 5 GiB and 32 left; make VMs "
-        "smaller, or stop it and set another vm_node.",
+        "smaller, raise libvirt_memory_overcommit, or stop it and set another vm_node.",
     ),
     "no iommu": (
         put(*CONTROLLER, "iommu_group", None),
