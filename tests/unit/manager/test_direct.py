@@ -289,7 +289,8 @@ def test_an_undone_removal_gets_its_disks_back_or_nothing(tmp_path, bring):
     assert site.apply(back).state == RunState.DONE
     assert (next(iter(site.steps())), site.steps()["vm"]["vms"][0]["power"]) == ("rbd_trash", "running")
     assert [one["name"] for one in site.steps()["rbd_trash"]["images"]] == ["web1.disk0"]
-    assert [params["untouched"] for name, *_other, params in site.asked() if name == "perform"] == [True, False]
+    calls = [(check, params["untouched"]) for name, _node, check, params in site.asked() if name == "perform"]
+    assert calls == [(True, True), (False, True), (True, False), (False, False)]
 
 
 def test_a_vm_of_a_drained_node_starts_after_the_rolling_run(tmp_path, bring):

@@ -16,13 +16,13 @@ from typing import TYPE_CHECKING, Any
 from ansible_collections.cairn.hci.plugins.plugin_utils.reports.effects import POWER
 
 from cairn.errors import Conflict, Missing, Refused
-from cairn.models import Change, ChangeState, Edit, Problem, Run, RunState, User
+from cairn.models import Change, ChangeState, Edit, Effect, Problem, Run, RunState, User
 from cairn.server.changes import progress
 from cairn.server.changes.commits import Commits
 from cairn.server.changes.drafts import Drafts
 from cairn.server.changes.effects import recorded
 from cairn.server.changes.leftovers import Leftovers
-from cairn.server.changes.reach import reach_in
+from cairn.server.changes.reach import asked_in, reach_in
 from cairn.server.changes.withdrawals import Withdrawals
 from cairn.server.inventory.declared import first_cd
 from cairn.server.inventory.findings import Quoted
@@ -30,6 +30,7 @@ from cairn.server.inventory.history import OWN, Record, hosts_of
 from cairn.server.inventory.inventory import Draft, Overtaken
 from cairn.server.runs import Edited, Runs
 from cairn.server.runs.catalogue import title_of
+from cairn.server.runs.foreseen import Foreseen
 
 if TYPE_CHECKING:
     from cairn.server.inventory.inventory import Inventory
@@ -52,7 +53,7 @@ class Changes:
         self.leftovers = Leftovers(inventory, self._run, lambda: runs.list(limit=LATEST))
         self.unfinished = self.leftovers.without_disks
         self.withdrawals = Withdrawals(inventory, self._run, lambda: runs.list(limit=LATEST))
-        runs.settle = self.withdrawals.settle
+        runs.settle, runs.carried = self.withdrawals.settle, self._carried
         self._lock = threading.Lock()
 
     # -- look
@@ -144,7 +145,8 @@ class Changes:
 
     def _check(self, record: Record, user: User) -> Record:
         """Save a change, and begin to predict it."""
-        record = self.history.save(record.model_copy(update={"finishes": self.leftovers.finished_by(record)}))
+        others = {"finishes": self.leftovers.finished_by(record), "carried": self.leftovers.carried(record)}
+        record = self.history.save(record.model_copy(update=others))
         if progress.how(record)[0] == "power" or record.problems:
             return record
         verb, answers, about = self._how(record)
@@ -230,7 +232,7 @@ class Changes:
             check, last = (self._run(name) for name in (record.check, record.run))
             record = record.model_copy(update={"unforeseen": [*record.unforeseen, *(last.unforeseen if last else ())]})
             # Others may have it predicted again on the way, but this is the one that people have seen.
-            seen = progress.with_unforeseen(record, check, None)
+            seen = None if progress.how(record)[0] == "power" else self._foreseen(record, check, last)
             if not record.merged:
                 self._check_leftovers(record, user)
                 record = self.commits.merge(record, user, why)
@@ -243,6 +245,20 @@ class Changes:
         self.withdrawals.settle()
         return run
 
+    def _foreseen(self, record: Record, check: Run | None, last: Run | None) -> Foreseen | None:
+        """Return what somebody agrees to who applies a change now."""
+        if last and last.touched and any(edit.new_name for edit in record.edits):
+            return None  # Neither name shows what is left of it.
+        others = record.carried if check else self.leftovers.carried(record)
+        effects = [*progress.carried(others, playbook=not (check and check.direct)), *record.unforeseen]
+        if check and check.state == RunState.DONE:
+            return Foreseen(effects=[*recorded(check), *effects])
+        return Foreseen(effects=effects, asked=asked_in(self.inventory, record))
+
+    def _carried(self, change: str, playbook: bool) -> builtins.list[Effect]:
+        self.inventory.notice_pushes()
+        return progress.carried(self.leftovers.carried(self.history.get(change)), playbook=playbook)
+
     def _check_leftovers(self, record: Record, user: User) -> None:
         """Refuse a change that would finish one which has failed since its prediction, or spoil one."""
         self.leftovers.check_disks(record)
@@ -252,13 +268,12 @@ class Changes:
             )
             raise Overtaken(f'"{failed[0]}" has failed halfway meanwhile; look at the change again.')
 
-    def _start(self, record: Record, user: User, seen: Run | None, power: str) -> Run:
+    def _start(self, record: Record, user: User, seen: Foreseen | None, power: str) -> Run:
         """Start the run of a change that the main branch has."""
         verb, answers, about = self._how(record)
         vms = self.inventory.declared().vms
         if verb == "power" and any(vms.get(vm, {}).get("vm_power") != answers["power"] for vm in answers["vms"]):
             raise Conflict(f"{record.title}: the inventory says something else by now; make a new change.")
-        # The plan of a VM that gets other disks first can't be made before that has happened.
-        if seen and seen.state == RunState.DONE and not progress.moves_disks(record):
-            about["foreseen"] = recorded(seen)
+        if seen:
+            about["foreseen"] = seen
         return self.runs.start(verb, answers | ({"power": power} if power else {}), user, **about)

@@ -14,16 +14,20 @@ from cairn.models import Effect, EffectCode
 from cairn.server.inventory.declared import Declared
 from cairn.server.inventory.networks.words import rule_text
 
+# The kinds of these effects.
+BACKUPS = "backups"
+RULES = "rules"
+
 
 def consequences(before: Declared, after: Declared) -> list[Effect]:
     """Return them for all VMs that both inventories have."""
     had, has = (any(node.get("backup_repository") for node in one.nodes.values()) for one in (before, after))
-    found = [Effect(text="No VM is backed up any more.", warning=True)] if had and not has else []
+    found = [Effect(text="No VM is backed up any more.", kind=BACKUPS, warning=True)] if had and not has else []
     for name, new in after.vms.items():
         old = before.vms.get(name)
         if old is not None and old is not new and new["vm_state"] == "present":
-            said = [("backups", text) for text in expiring(_kept(old), _kept(new), backed_up=had and has)]
-            said += [("rules", text) for text in _opened(old, new, after)]
+            said = [(BACKUPS, text) for text in expiring(_kept(old), _kept(new), backed_up=had and has)]
+            said += [(RULES, text) for text in _opened(old, new, after)]
             common: dict[str, Any] = {"code": EffectCode.CHANGED, "about": name, "item": name, "warning": True}
             found += [Effect(text=f"{name}: {text}", kind=kind, **common) for kind, text in said]
     return found

@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from cairn.server.inventory.inventory import Inventory
 
 # What a change keeps when it is made again on a later commit.
-KEPT = ("id", "author", "at", "check", "overtaken", "strict", "moved", "unforeseen", "finishes")
+KEPT = ("id", "author", "at", "check", "overtaken", "strict", "moved", "unforeseen", "finishes", "carried")
 EMPTY = ", with empty disks"  # ends a title
 
 
@@ -178,6 +178,9 @@ class Drafts:
         """Return the change that takes another one back. Raise Refused if later changes are in the way."""
         if renamed := [Edit(host=edit.new_name, new_name=edit.host) for edit in record.edits if edit.new_name]:
             return self._rename(renamed, user, None, None).model_copy(update={"reverts": record.id})
+        now = self.inventory.declared()
+        if taken := [edit.host for edit in record.edits if edit.remove and edit.host in now.vms]:
+            raise Conflict(f"There is another {taken[0]} now, so this one can't come back; rename that one first.")
         draft = self._push_back(record) if record.pushed else self._edits_back(record, user)
         there, lost = self._images(record, draft, begun=begun)
         # What can still come back does, unless that is all: then people don't want it.

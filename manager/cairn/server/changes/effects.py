@@ -10,7 +10,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import som
 from ansible_collections.cairn.hci.plugins.plugin_utils.reports.effects import POWER
 
 from cairn.models import Edit, Effect, EffectCode, Restart, Run
-from cairn.server.changes.foreign import is_foreign, named
+from cairn.server.changes.foreign import is_besides, is_foreign, named
 from cairn.server.inventory.history import Record, hosts_of
 from cairn.server.runs.differences import IMAGE, SEED, VM, image_of, word
 from cairn.words import UNITS, size
@@ -41,12 +41,13 @@ def recorded(run: Run) -> list[Effect]:
 def effects(record: Record, run: Run, check: Run | None = None) -> Iterator[Effect]:
     """Yield what happens to the hosts of a change, and to others. `check` has predicted it."""
     found = [one for one in recorded(run) if one.item not in record.restores]  # That was foretold.
-    foreign = [one for one in found if is_foreign(record, one)]
+    foreign = [one for one in found if is_foreign(record, one) and not is_besides(one)]
     hosts: dict[str, list[Effect]] = {host: [] for host in hosts_of(record)}
     others: list[Effect] = []
     for one in found:
-        if not is_foreign(record, one):
+        if not is_foreign(record, one) and not is_besides(one):
             hosts.get(one.about, others).append(one)
+    yield from filter(is_besides, found)
     predicted = [one for one in recorded(check) if not is_foreign(record, one)] if check and not run.check else []
     for edit in record.edits:
         own, foreseen = hosts[edit.host], [one for one in predicted if one.about == edit.host]

@@ -9,20 +9,9 @@ from cairn.server.inventory.history import Record
 from cairn.server.inventory.networks.kinds import VARIABLES
 from cairn.server.inventory.networks.words import LINK
 from cairn.server.runs.differences import IMAGE, OF_VMS, SEED, VM, image_of
-from cairn.server.runs.shortcut import POWERING
+from cairn.server.runs.foreseen import CAUSES, WIDE, setting_of
 
-MEMORY, CPUS = {"vm_memory", "vm_memory_max", "vm_hugepages"}, {"vm_vcpus", "vm_vcpus_max"}
-# Fields of a VM, each with the variables that can change it.
-CAUSES = {
-    "power": POWERING,
-    **dict.fromkeys(("memory", "memory_max"), MEMORY),
-    **dict.fromkeys(("vcpus", "vcpus_max"), CPUS),
-    "disks": {"vm_disks", "vm_image", "vm_cdroms", "vm_answer_files", *CPUS},
-    "nics": {"vm_nics", "ansible_host", *CPUS},
-    "firmware": {"vm_firmware", "vm_secure_boot"},
-}
-# These can change any field.
-WIDE = {"vm_os", "vm_flavour", "vm_hardware", "vm_machine", "vm_state", "vm_restart", "vm_node", "vm_ha", "vm_mirror"}
+BESIDES = "Not part of this change, but"
 # What VMs take over from their nodes and networks.
 FROM_NODES = ("nics", "cpu", "machine", "resource", "monitors", SEED)
 
@@ -47,15 +36,23 @@ def is_foreign(record: Record, one: Effect) -> bool:
 
 def _has_other_cause(edit: Edit, one: Effect) -> bool:
     """Whether an effect on an edited VM belongs to another of its settings."""
-    if one.kind not in (VM, IMAGE) or edit.new or edit.remove or edit.new_name or WIDE & edit.settings.keys():
+    if one.kind not in (VM, IMAGE) or edit.new or edit.remove or WIDE & edit.settings.keys():
         return False
-    field = "disks" if (one.kind, one.field) == (IMAGE, "size") else one.field.partition(".")[0]
-    return field in CAUSES and CAUSES[field].isdisjoint(edit.settings)
+    return bool(edit.new_name) or (setting_of(one) in CAUSES and CAUSES[setting_of(one)].isdisjoint(edit.settings))
 
 
 def named(effects: Sequence[Effect], *, check: bool) -> Iterator[Effect]:
-    """Yield each foreign effect as such."""
+    """Return each foreign effect as such."""
     done = [one for one in effects if one.code != EffectCode.MESSAGE and one.restart != Restart.LATER]
+    return (besides(one, check=check) for one in {one.text: one for one in done}.values())
+
+
+def besides(one: Effect, *, check: bool) -> Effect:
+    """Return an effect as one that the change hasn't asked for."""
     how = "the same run will do it" if check else "done by the same run"
-    for one in {one.text: one for one in done}.values():
-        yield one.model_copy(update={"text": f"Not part of this change, but {how}: {one.text}", "warning": check})
+    return one.model_copy(update={"text": f"{BESIDES} {how}: {one.text}", "warning": check})
+
+
+def is_besides(one: Effect) -> bool:
+    """Whether an effect says so already."""
+    return one.text.startswith(BESIDES)

@@ -3,20 +3,27 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from functools import cache
 from typing import TYPE_CHECKING
 
 from cairn.errors import Conflict
-from cairn.models import Edit, Run, RunState
+from cairn.models import Edit, Effect, Run, RunState
 from cairn.server.changes import progress
+from cairn.server.changes.consequences import BACKUPS, RULES, consequences
+from cairn.server.changes.foreign import besides
 from cairn.server.changes.reach import overlap, reach_in
 from cairn.server.inventory.history import Record, hosts_of
 from cairn.server.inventory.inventory import understood
+from cairn.server.inventory.networks.kinds import KINDS
+from cairn.server.inventory.networks.words import foretell
 
 if TYPE_CHECKING:
     from cairn.server.inventory.inventory import Inventory
 
 # A run of site.yml from a clone moves it to the commit that it has established.
 ESTABLISHED = "refs/applied"
+# The kinds of effects that even the playbook of one VM has: it writes the schedules and the rules of all.
+OF_ALL_VMS = {BACKUPS, RULES, *(kind.title for kind in KINDS.values() if not kind.link)}
 
 
 class Leftovers:
@@ -27,6 +34,7 @@ class Leftovers:
         self.inventory, self.history = inventory, inventory.history
         self._run, self._latest = run, latest
         self.busy: set[str] = set()  # the changes that are being applied or discarded
+        self._meaning = cache(self._foretell)
 
     def failed(self, host: str = "") -> Iterator[Record]:
         """Yield the changes, of all hosts or of one, that have stopped halfway. A start or stop has no half."""
@@ -47,6 +55,25 @@ class Leftovers:
         """Return the titles of the changes that have stopped halfway, and of which another one would do the rest."""
         others = (one for one in self.failed() if one.id not in (record.id, record.reverts) and _is_declared(one))
         return {one.id: one.title for one in others if overlap(self.inventory, record, one)}
+
+    def carried(self, record: Record) -> list[Effect]:
+        """Return what the playbook of a change does of others, as far as no module of a VM reports it."""
+        if record.users or progress.how(record)[0] == "power":
+            return []
+        waiting = (one for one in self.history.list() if one.pushed and one.merged and not (one.run or one.applied))
+        pushes = [one for one in map(self.done_by_others, waiting) if not (one.run or one.applied or one.users)]
+        over = {record.id, record.reverts, *(one.reverts for one in self.history.list() if one.merged)}
+        found = []
+        for other in (one for one in (*pushes, *self.failed()) if one.id not in over):
+            meaning = self._meaning(other.base, other.commit)
+            found += [besides(one, check=True) for one in meaning if one.kind in OF_ALL_VMS or not record.of_vms]
+            if not (other.run or record.of_vms):
+                found.append(Effect(text=f'This also applies "{other.title}", which was pushed.', warning=True))
+        return found
+
+    def _foretell(self, base: str, commit: str) -> list[Effect]:
+        before, after = self.inventory.declared(base), self.inventory.declared(commit)
+        return [*foretell(before, after), *consequences(before, after)]
 
     def repeated(self, edits: Sequence[Edit]) -> Record | None:
         """Return the change that has failed with the same edits: whoever asks for it again means that one."""

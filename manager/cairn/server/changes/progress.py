@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.plugin_utils.reports.effects import POWER
 
 from cairn.models import UNDER_WAY, Change, ChangeState, Effect, EffectCode, Problem, Restart, Run, RunState, Step
+from cairn.server.changes.consequences import BACKUPS
 from cairn.server.changes.effects import does, effects, recorded, switched
 from cairn.server.changes.foreign import is_foreign
 from cairn.server.inventory.history import Record, hosts_of
@@ -85,7 +86,7 @@ def describe(record: Record, check: Run | None, run: Run | None, *, reverted: bo
         text = KEYS if record.users else f"{HALF} Apply it{' again' if run else ''}, or revert it."
         problems.append(Problem(text=text, about=", ".join(hosts_of(record))))
     more = {
-        "effects": [*record.warnings, *_effects(record, shown, check)],
+        "effects": [*record.warnings, *{one.text: one for one in _effects(record, shown, check)}.values()],
         "problems": problems,
         "run": latest.id if latest else "",
     }
@@ -118,6 +119,11 @@ def _after(record: Record, run: Run) -> ChangeState:
     return ChangeState.WAITING if waits else ChangeState.APPLIED
 
 
+def carried(found: Iterable[Effect], *, playbook: bool) -> list[Effect]:
+    """Return what a run does of other changes. After one without a playbook, only the schedules are written."""
+    return [one for one in found if playbook or one.kind == BACKUPS]
+
+
 def finishing(record: Record) -> Iterator[Effect]:
     """Yield that a change does the rest of others."""
     for title in record.finishes.values():
@@ -131,8 +137,9 @@ def _effects(record: Record, run: Run | None, check: Run | None) -> Iterator[Eff
     elif run and run.state == RunState.DONE:
         yield from record.foretold
         yield from finishing(record)
+        yield from carried(record.carried, playbook=not run.direct) if run.check else ()
         told = {one.about for one in record.foretold if one.warning} - {""}
         rest = untold(record.foretold, record.edits, effects(record, run, check))
         yield from (one for one in rest if not (one.code == EffectCode.UNCHANGED and one.about in told))
     elif run and run.check and run.state in UNDER_WAY:
-        yield from record.foretold
+        yield from (*record.foretold, *record.carried)

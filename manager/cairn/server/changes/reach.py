@@ -11,7 +11,8 @@ from cairn.server.inventory.declared import Declared
 from cairn.server.inventory.history import Record, hosts_of
 from cairn.server.inventory.networks.kinds import VARIABLES
 from cairn.server.inventory.networks.parts import Difference, differences, vms_of
-from cairn.server.runs.shortcut import POWERING, Reach, is_ruled, nics_of
+from cairn.server.runs.foreseen import POWERING
+from cairn.server.runs.shortcut import Reach, is_ruled, nics_of
 
 if TYPE_CHECKING:
     from cairn.server.inventory.inventory import Inventory
@@ -46,6 +47,23 @@ def reach_of(record: Record, before: Declared, after: Declared) -> Reach:
 def reach_in(inventory: Inventory, record: Record) -> Reach:
     """Return the same for a change in an inventory."""
     return reach_of(record, inventory.declared(record.base), inventory.declared(record.through or record.commit))
+
+
+def asked_in(inventory: Inventory, record: Record) -> dict[str, list[str]]:
+    """Return the variables that a change sets for each VM in its reach. `vm_state` stands for all of them."""
+    before, after = inventory.declared(record.base), inventory.declared(record.through or record.commit)
+    if any(edit.new_name for edit in record.edits):
+        return {}
+    reach, found = reach_of(record, before, after), {}
+    of_nodes, of_images = before.nodes != after.nodes, before.images != after.images
+    for name in after.vms if reach.vms is None else reach.vms:
+        old, new = before.vms.get(name, {}), after.vms[name]
+        found[name] = [one for one in {**old, **new} if old.get(one) != new.get(one)]
+        found[name] += ["vm_nics"] if of_nodes else []
+        found[name] += ["vm_cdroms"] if of_images and new.get("vm_cdroms") else []
+    for edit in (edit for edit in record.edits if edit.host in found):
+        found[edit.host] += edit.settings
+    return found
 
 
 def overlap(inventory: Inventory, record: Record, other: Record) -> bool:

@@ -58,6 +58,7 @@ class Record(BaseModel):
     tentative: bool = False  # the main branch has it, and loses it again if its run ends before its first step
     withdrawn: bool = False  # that has happened
     unforeseen: list[Effect] = []  # what its runs have found beyond its prediction
+    carried: list[Effect] = []  # what its run does of those, and of pushes that nobody has applied
     finishes: dict[str, str] = {}  # the changes that failed halfway and whose rest it does, each with its title
     reverts: str = ""  # the change that it takes back
 

@@ -11,8 +11,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUT
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 
 from cairn.errors import Refused
-from cairn.models import Effect, Level, Problem, Run, RunState, Verb
+from cairn.models import Level, Problem, Run, RunState, Verb
 from cairn.server.runs.folder import Folder
+from cairn.server.runs.foreseen import Foreseen
 from cairn.server.runs.order import sources
 from cairn.server.runs.shortcut import (
     CALLS,
@@ -51,10 +52,12 @@ class Active:
     edits_vms: bool = False
     scope: Scope | None = None
     reach: Reach | None = None  # of its change
-    urgent: bool = False
+    urgent: bool = False  # it is a restore
+    ruled: bool = False  # that may need rules of its own on the nodes
+    yields: bool = False  # it was stopped for such a restore, and begins again afterwards
     base: str = ""  # the commit without its change
     asked: str = ""  # the commit that it was asked for with
-    foreseen: list[Effect] | None = None  # the prediction that somebody has agreed to
+    foreseen: Foreseen | None = None
     things: tuple[frozenset[str], frozenset[str]] = (frozenset(), frozenset())  # that it makes, and needs
     listed: set[str] = field(default_factory=set)  # the VMs that it puts on the nodes' lists
     adopted: bool = False  # from the previous server
@@ -92,7 +95,17 @@ class Active:
         """Whether it has yet to begin, or to begin again. The server before may have known more about it."""
         if self.calls and not self.adopted and self.folder.deferred.exists():
             self.defer()
+        elif self.yields and self.folder.run().state == RunState.CANCELED:
+            self.yields = False
+            self.folder.stop.unlink()
+            self.defer()
         return self.run.state == RunState.QUEUED
+
+    def step_aside(self) -> None:
+        """Stop after the current step, to begin again later, unless somebody has stopped it for good."""
+        if not self.adopted and not self.folder.stop.exists():
+            self.yields = True
+            self.folder.stop_next()
 
     def turn(self) -> Turn:
         """Return what it needs."""
@@ -104,7 +117,7 @@ class Active:
         # A backup needs its VM on the nodes' list.
         makes |= {f"/listed/{vm}" for vm in self.listed}
         needs |= {f"/listed/{vm}" for vm in run.about if run.verb == "backup"}
-        state = {"running": not self.is_queued(), "aside": self.aside, "urgent": self.urgent}
+        state = {"running": not self.is_queued(), "aside": self.aside, "urgent": self.urgent, "ruled": self.ruled}
         return Turn(title_now(run), self.changes, operation, frozenset(run.about), makes, needs, **state)
 
     def shares(self, other: Active) -> bool:
@@ -114,6 +127,8 @@ class Active:
     def would_finish(self, other: Active) -> bool:
         """Whether it would carry out the change of another run, which waits, if its inventory had that."""
         if self.run.check or other.run.check or not other.run.change or not other.is_queued():
+            return False
+        if other.aside and other.folder.touched.exists():  # It has stepped aside, and its work must not be undone.
             return False
         if self.scope and self.calls:
             return self.shares(other) or bool(other.reach and other.reach.has(self.scope.vms))
@@ -167,7 +182,8 @@ class Active:
         )
         if self.scope:
             found.sources, found.facts = needed(inventory, run.commit, self.scope), settings.home / "facts.json"
-            found.before = needed(inventory, self.base, self.scope) if run.check else []
+            compares = run.check or run.verb == "rename" or self.scope.restored
+            found.before = needed(inventory, self.base, self.scope) if compares else []
         return found
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import copy
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from functools import cached_property, partial
 from pathlib import Path
 
@@ -22,7 +22,7 @@ from cairn.server.runs.differences import STEPS, VMS, differences
 from cairn.server.runs.facts import QUICK_SECONDS, Facts
 from cairn.server.runs.foreseen import unforeseen
 from cairn.server.runs.planning import Planner, Unreadable
-from cairn.server.runs.shortcut import NOT_RESTORED, Scope
+from cairn.server.runs.shortcut import NOT_RESTORED, RESTORING, Scope, Shortcut
 from cairn.server.runs.task import Failed, Task, Uncertain, checked
 
 MODULES = (
@@ -52,8 +52,8 @@ CREATING = ("site", "clone", "restore", "import", "promote")
 class Change:
     """Plans and makes one change."""
 
-    def __init__(self, task: Task, scope: Scope) -> None:
-        self.task, self.order, self.scope, self.facts = task, task.order, scope, Facts(task)
+    def __init__(self, task: Task, scope: Scope, order: Shortcut | None = None) -> None:
+        self.task, self.order, self.scope, self.facts = task, order or task.order, scope, Facts(task)
         self.planners = ExitStack()
 
     @cached_property
@@ -147,10 +147,7 @@ class Change:
         known = {vm for node in planner.inventory.nodes.values() for vm in (node.facts or {}).get("vm_macs") or ()}
         known |= {name for name, vm in whole["vms"].items() if vm["defined_on"]}
         new = [vm for vm in self.scope.vms if vm not in known]
-        plan = steps.narrowed(whole, self.scope.vms, {*self.scope.powered, *new}, self.scope.images)
-        if reason := self.why_playbook(planner, whole, plan):
-            raise Uncertain(reason)
-        return plan
+        return steps.narrowed(whole, self.scope.vms, {*self.scope.powered, *new}, self.scope.images)
 
     def speakers(self, plan: Plan) -> list[str]:
         """Return the nodes that can act for the cluster now, the best one first."""
@@ -228,6 +225,30 @@ class Change:
                     )
         return found
 
+    def look_ahead(self) -> None:
+        """Predict what follows on `prepare`, or compare that with the prediction, while nothing has happened yet."""
+        order, scope = self.order.model_copy(update={"check": True}), self.scope
+        renames = order.verb == "rename"
+        if not (renames if self.order.check else order.foreseen and (renames or scope.restored)):
+            return
+        if renames:
+            # It gets all that the inventory has for it, which only its old name can show.
+            old, order.sources = [order.answers["vm"]], order.before
+            scope = scope.model_copy(update={"vms": old, "powered": old, "new": []})
+        ahead = Change(self.task, scope.model_copy(update={"ruled": False}), order)
+        ahead.loader = self.loader  # A process can only read the vault's password once.
+        with ahead.planners, suppress(Uncertain):
+            planner, whole = ahead.planned()
+            plan = ahead.narrowed(planner, whole)
+            calls, only = (
+                ahead.calls(planner, plan, ahead.speakers(plan)[0], check=True),
+                dict.fromkeys(scope.vms, Operation.CHANGE),
+            )
+            if not self.order.check:
+                ahead.rehearse(calls, only)
+            for title, node, own in calls if self.order.check else ():
+                self.task.perform(title, [node], own, only)
+
     def prepare(self) -> None:
         """Do what the plan depends on: disks come back from the trash, or get their VM's new name."""
         order, nodes = self.order, [*self.order.logins]
@@ -235,7 +256,7 @@ class Change:
             images = [{**one, "id": one["id"] or None, "state": "restored"} for one in self.scope.restored]
             call, only = library.step("rbd_trash", {"images": images}), dict.fromkeys(self.scope.vms, Operation.RESTORE)
             try:
-                self.task.perform("Restore the disks from the trash", nodes, [call], only)
+                self.task.perform(RESTORING, nodes, [call], only)
             except Uncertain:
                 raise self.task.refuse(NOT_RESTORED) from None
         if order.verb == "rename":
@@ -252,15 +273,20 @@ class Change:
 
     def run(self) -> None:
         """Make the change, or predict it."""
+        self.look_ahead()
         self.prepare()
-        if self.order.check and self.order.verb == "rename":
-            return
+        if self.order.verb == "rename":
+            if self.order.check:
+                return
+            self.order.foreseen = None
         with self.planners:
             self.make(*self.planned())
 
     def make(self, planner: Planner, whole: Plan) -> None:
         """Make the calls of a plan."""
         plan = self.narrowed(planner, whole)
+        if reason := self.why_playbook(planner, whole, plan):
+            raise Uncertain(reason)
         pool_addresses.remember(whole["leases"]["vms"] if whole["leases"] else {})
         absent = {vm for vm in self.scope.vms if vm in whole["vms"] and whole["vms"][vm]["state"] == "absent"}
         only = {vm: Operation.REMOVE if vm in absent else Operation.CHANGE for vm in self.scope.vms}

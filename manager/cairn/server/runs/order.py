@@ -11,8 +11,8 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from cairn.models import Effect
 from cairn.server.runs.folder import Folder
+from cairn.server.runs.foreseen import Foreseen
 from cairn.server.settings import Settings
 
 HERE = Path(__file__).parent
@@ -54,10 +54,10 @@ def order(settings: Settings, folder: Folder, playbook: str, checkout: Path, opt
     }
 
 
-def rehearsal(foreseen: Sequence[Effect], options: Sequence[str]) -> dict[str, Any]:
+def rehearsal(foreseen: Foreseen, options: Sequence[str]) -> dict[str, Any]:
     """Return what to add to an order, so that its playbook only runs if it would do no more than was predicted."""
     cmdline = shlex.join(["--diff", "--check", *options])
-    return {"rehearsal": {"cmdline": cmdline, "foreseen": [one.model_dump(mode="json") for one in foreseen]}}
+    return {"rehearsal": {"cmdline": cmdline, "foreseen": foreseen.model_dump(mode="json")}}
 
 
 def as_yaml(variables: dict[str, Any]) -> str:

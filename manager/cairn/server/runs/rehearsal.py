@@ -8,7 +8,7 @@ from typing import Any
 
 from cairn.models import Effect, Step
 from cairn.server.runs.differences import differences
-from cairn.server.runs.foreseen import unforeseen
+from cairn.server.runs.foreseen import Foreseen, unforeseen
 from cairn.server.runs.steps import FAILURES, RESULTS, Event, Recorder, module_of
 
 TITLE = "Compare the plan with the prediction"
@@ -39,6 +39,6 @@ def rehearse(recorder: Recorder, wanted: dict[str, Any], run: Callable[..., int]
         return status
     # The playbook has recovered from these.
     progress.problems, progress.steps[-1].state, recorder.worth = [], "now", False
-    if more := unforeseen([Effect.model_validate(one) for one in wanted["foreseen"]], found):
+    if more := unforeseen(Foreseen.model_validate(wanted["foreseen"]), found):
         recorder.refuse_unforeseen(more)
     return len(more)

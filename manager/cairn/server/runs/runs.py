@@ -10,6 +10,7 @@ import signal
 import threading
 import time
 from collections.abc import AsyncIterator, Callable, Sequence
+from dataclasses import replace
 from datetime import UTC, datetime
 from itertools import islice
 from typing import TYPE_CHECKING, Any, Self, TypedDict, Unpack
@@ -24,6 +25,7 @@ from cairn.server.runs import upkeep
 from cairn.server.runs.active import Active
 from cairn.server.runs.catalogue import Catalogue, hosts_in, title_of
 from cairn.server.runs.folder import Progress
+from cairn.server.runs.foreseen import Foreseen, sentence
 from cairn.server.runs.order import as_yaml, order, rehearsal
 from cairn.server.runs.past import Past
 from cairn.server.runs.shortcut import NOT_RESTORED, Edited, Reach, is_plain_restore
@@ -48,6 +50,7 @@ PATIENCE = 5
 # Only the process that reads inventories can import it.
 DIRECT = "cairn.server.runs.direct"
 OVERTAKEN = "Nothing was done, because the power has been cut since."
+RESTORES = ("restore", "restore_over")
 # For a restore, while a change of networks or users has the cluster's lock.
 BESIDE = {"cluster_lock": False, "_beside_networks": True}
 # The author of what the manager starts by itself.
@@ -70,7 +73,7 @@ class About(TypedDict, total=False):
     tags: list[str]  # only these parts of the playbook
     upkeep: bool  # it changes neither nodes nor VMs
     edited: Edited  # it only concerns VMs, whose steps may need no playbook
-    foreseen: list[Effect]  # it is refused if it would do more than this to VMs
+    foreseen: Foreseen  # it is refused if it would do more than this
     reach: Reach  # what its playbook may do to VMs; by default, all that the inventory says
 
 
@@ -89,6 +92,8 @@ class Runs(Background):
         self.login: Callable[[str], Sequence[str]] | None = None
         # The VMs to which a playbook would give empty disks, apart from those of its own change.
         self.unfinished: Callable[[str], builtins.list[str]] = lambda _change: []
+        # What the run of a change would do of others that nobody has applied: as a playbook, or without one.
+        self.carried: Callable[[str, bool], builtins.list[Effect]] = lambda _change, _playbook: []
         # The nodes that are drained.
         self.resting: Callable[[], Sequence[str]] = tuple
         # Called after each run that may have changed something.
@@ -133,7 +138,8 @@ class Runs(Background):
             active.consider(self.inventory, about.get("edited"))
         active.edits_vms, active.reach = "edited" in about, about.get("reach")
         active.asked, active.foreseen = run.commit, about.get("foreseen")
-        active.urgent = verb.startswith("restore") and is_plain_restore(verb, variables, self.inventory.declared())
+        active.urgent = verb in RESTORES
+        active.ruled = active.urgent and not is_plain_restore(verb, variables, self.inventory.declared())
         self._add(active)
         return self.get(run.id)
 
@@ -179,6 +185,7 @@ class Runs(Background):
             if active.is_queued():
                 self._give_up(active, RunState.CANCELED)
             else:
+                active.yields = False
                 active.folder.stop_next()
                 if now:
                     if not active.calls:  # Nobody knows how far its task has come.
@@ -201,12 +208,15 @@ class Runs(Background):
 
     def _launch_next(self) -> None:
         """Launch the runs that need not wait any longer, and tell the others what they wait for."""
-        for active in list(self._active.values()):
+        for active in sorted(self._active.values(), key=lambda one: not one.urgent):
             if not active.is_queued():
                 continue
             others = [one for one in self._active.values() if one.run.state in UNDER_WAY]
             place, turns = others.index(active), [one.turn() for one in others]
             other = obstacle(turns[place], turns[:place], turns[place + 1 :])
+            if active.ruled and not obstacle(replace(turns[place], ruled=False), turns[:place], turns[place + 1 :]):
+                for one in (one for one in others if one.aside and not one.is_queued()):
+                    one.step_aside()
             going = [one for one in others if not one.is_queued() and not one.changes]
             like = [one for one in going if (one.calls, one.run.check) == (active.calls, active.run.check)]
             crowded = len(like) >= (MOST_CALLS if active.calls else MOST)
@@ -226,6 +236,11 @@ class Runs(Background):
             if not active.has_work():
                 self._give_up(active, RunState.CANCELED, [Problem(text=OVERTAKEN, level=Level.WARNING)])
                 return
+            if more := self._unforeseen(active):
+                self._give_up(
+                    active, RunState.REFUSED, [Problem(text=sentence(one), about=one.about) for one in more], more
+                )
+                return
             # A change that waits is not this run's to make: somebody may yet cancel it.
             behind = [*earlier, *later] if active.urgent else later
             followed = [one.run.change for one in behind if active.would_finish(one)]
@@ -242,6 +257,13 @@ class Runs(Background):
         except (GitError, OSError) as error:  # Such as a full disk. The others must not wait for this one.
             self._give_up(active, RunState.REFUSED, [Problem(text=f"The manager can't begin this: {error}.")])
 
+    def _unforeseen(self, active: Active) -> builtins.list[Effect]:
+        """Return what a run would do of other changes, although its prediction hasn't said so."""
+        if active.foreseen is None:
+            return []
+        seen = {one.text for one in active.foreseen.effects}
+        return [one for one in self.carried(active.run.change, not active.calls) if one.text not in seen]
+
     def _play(self, active: Active) -> None:
         """Start the playbook of a run, unless it has just turned out to need one."""
         if active.calls:
@@ -251,15 +273,19 @@ class Runs(Background):
             return
         run, checkout = active.run, self.inventory.tree(active.run.commit)
         how = order(self.settings, active.folder, active.verb.playbook, checkout, self._options(active))
-        if active.foreseen is not None and active.reach and active.reach.vms != []:
-            how |= rehearsal(active.foreseen, self._options(active) if active.reach.vms is None else ["--tags", "vm"])
+        vms = active.reach.vms if active.reach else None
+        # A renaming has been compared while the VM had its old name.
+        if active.foreseen and vms != [] and run.verb != "rename":
+            how |= rehearsal(active.foreseen, self._options(active) if vms is None else ["--tags", "vm"])
         active.folder.begin()
-        spared: dict[str, Any] = {"_unfinished_vms": vms} if (vms := self.unfinished(run.change)) else {}
+        spared: dict[str, Any] = {"_unfinished_vms": left} if (left := self.unfinished(run.change)) else {}
         spared |= active.reach.variables() if active.reach else {}
         if active.urgent and any(one.aside and not one.is_queued() for one in self._active.values()):
             spared |= BESIDE
         # The cluster's lock tells others who has it.
         active.folder.prepare(how, as_yaml({**active.variables, **spared, "awx_user_name": run.author}))
+        if active.process:  # It has stepped aside before.
+            active.process.wait()
         active.process = active.folder.launch()
         run.state = RunState.RUNNING
 
@@ -302,11 +328,15 @@ class Runs(Background):
             found += ["--limit", ":!".join(["all", *silent])]
         return found
 
-    def _give_up(self, active: Active, state: RunState, problems: Sequence[Problem] = ()) -> None:
+    def _give_up(
+        self, active: Active, state: RunState, problems: Sequence[Problem] = (), unforeseen: Sequence[Effect] = ()
+    ) -> None:
         """End a run that was never launched."""
         active.run.state, now = state, datetime.now(UTC)
         active.folder.deferred.unlink(missing_ok=True)
-        active.folder.write_progress(Progress(started=now, ended=now, state=state, problems=list(problems)))
+        active.folder.write_progress(
+            Progress(started=now, ended=now, state=state, problems=list(problems), unforeseen=list(unforeseen))
+        )
         self._settle(active.run)
 
     def _settle(self, run: Run) -> None:

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pydantic import BaseModel
 
-from cairn.models import Effect
 from cairn.server.inventory.outline import Excerpt
+from cairn.server.runs.foreseen import POWERING, Foreseen
 from cairn.server.settings import Settings
 
 if TYPE_CHECKING:
@@ -27,9 +27,8 @@ SELF_CONTAINED = {
     *("vm_guest_shutdown", "vm_shutdown_timeout", "vm_restart", "vm_wait", "vm_delete_disks", "vm_reuse_disks"),
     *("vm_user", "vm_ssh_keys", "vm_user_data", "vm_snapshots", "vm_backup", "vm_backup_keep", "vm_backup_test"),
 }
-# With these, a change also establishes the power that the inventory says.
-POWERING = {"vm_power", "vm_autostart", "vm_state", "vm_node", "vm_nodes", "vm_ha", "vm_pci_devices", "vm_usb_devices"}
 IMAGES = "vm_images"
+RESTORING = "Restore the disks from the trash"  # the title of a step
 # Instead of a playbook, which would make empty disks.
 NOT_RESTORED = "The disks can't be taken out of the trash now; apply this again, or restore them on the page Storage."
 # Tasks that give out addresses from pools take turns.
@@ -97,8 +96,8 @@ class Shortcut(BaseModel):
     # Only for a change of the inventory.
     scope: Scope | None = None
     sources: Excerpt | list[str] = []
-    before: Excerpt | list[str] = []  # the inventory without the change; only for a check
-    foreseen: list[Effect] | None = None  # the prediction that somebody has agreed to
+    before: Excerpt | list[str] = []  # the inventory without the change; only for a check, or if disks move
+    foreseen: Foreseen | None = None
     facts: Path = Path()  # where the nodes' last answers are kept
     changed_at: float = 0  # when a playbook has last changed nodes
     upkeep: bool = False  # whether the cluster's lock is that of a run that changes no VM

@@ -40,7 +40,8 @@ class Turn:
     needs: frozenset[str] = frozenset()
     running: bool = False
     aside: bool = False  # it changes networks, users or what follows from VMs
-    urgent: bool = False  # it is a restore, which goes on beside those
+    urgent: bool = False  # it is a restore, which goes before those, or on beside them
+    ruled: bool = False  # but not beside them, because it writes the rules of the networks, too
 
 
 def operation_of(verb: str, power: str, *, edits_vms: bool) -> Operation | None:
@@ -53,7 +54,7 @@ def operation_of(verb: str, power: str, *, edits_vms: bool) -> Operation | None:
 def hinders(first: Turn, second: Turn) -> bool:
     """Whether a run has to wait for one that was asked for earlier."""
     if first.aside and second.urgent:
-        return False
+        return first.running and second.ruled
     if (first.cluster and second.cluster) or first.makes & second.needs:
         return True
     if first.operation is None or second.operation is None or first.vms.isdisjoint(second.vms):

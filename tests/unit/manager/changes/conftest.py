@@ -6,12 +6,13 @@ from typing import cast
 
 import pytest
 from cairn.models import Change, Edit
-from cairn.server.changes import Changes
+from cairn.server.changes import Changes, commits
 from cairn.server.inventory import Inventory
 from cairn.server.runs import Runs
 
 from ..conftest import OPS1
 from ..test_changes import Played
+from .simulation import Simulation
 
 
 @pytest.fixture
@@ -22,6 +23,23 @@ def runs() -> Played:
 @pytest.fixture
 def changes(inventory: Inventory, runs: Played) -> Changes:
     return Changes(inventory, cast(Runs, runs))
+
+
+@pytest.fixture
+def simulation(tmp_path, bring, monkeypatch):
+    monkeypatch.setattr(commits, "PREDICTION_TIMEOUT_SECONDS", 0)
+    found = Simulation(tmp_path, bring, monkeypatch)
+    found.runs.start("site", {}, OPS1)
+    found.drain()
+    assert found.nodes.vms.keys() == {"web1", "db1"}
+    found.nodes.journal.clear()
+    return found
+
+
+def predicted(simulation, edit):
+    proposed = simulation.changes.propose([edit], OPS1)
+    simulation.drain(only_checks=True)
+    return simulation.changes.get(proposed.id)
 
 
 def done(changes: Changes, what: Change | Edit) -> Change:

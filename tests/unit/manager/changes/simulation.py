@@ -58,7 +58,7 @@ class Images(resource.Resource):
     def apply(self, current, wanted, _changes):
         vm, _dot, disk = wanted["name"].rpartition(".")
         if wanted["state"] == "absent":
-            del self.nodes.images[f"vms/{wanted['name']}"]
+            self.nodes.trash[f"vms/{wanted['name']}"] = self.nodes.images.pop(f"vms/{wanted['name']}")
         else:
             self.nodes.images[f"vms/{wanted['name']}"] = parse_size(wanted["size"] or "1GiB")
         self.nodes.note(vm, "trash" if wanted["state"] == "absent" else "grow" if current else "new disk", disk)
@@ -110,7 +110,7 @@ class Nodes:
 
     def __init__(self, facts):
         self.facts, self.vms, self.images = facts, {}, {"vms/base.debian-13.0123abcd": 1 << 30}
-        self.journal, self.run, self.breaks = [], None, False
+        self.journal, self.trash, self.run, self.breaks = [], {}, None, False
 
     def note(self, vm, what, detail=None):
         self.journal.append((self.run, vm, what, detail))
@@ -139,12 +139,25 @@ class Nodes:
             found["diff"] += [result["diff"] | {"module": step["module"]}] if result["changed"] else []
         return found
 
+    def rename(self, old, new, *, check):
+        if not check:
+            self.vms[new] = json.loads(json.dumps(self.vms.pop(old) | {"power": "stopped"}).replace(old, new))
+            self.images = {path.replace(old, new): size for path, size in self.images.items()}
+            self.note(old, "rename", new)
+        return {"changed": True, "diff": {}}
+
     def make(self, module, params, only, *, check):
         if module == "rbd_image":
             return resource.converge(Images(self), params["images"], check)
         if module == "vm":
             others = {vm["name"] for vm in params["vms"]} - only.keys() if only else set()
             return resource.converge(Vms(self, others | set(params.get("context", ()))), params["vms"], check)
+        if module == "vm_rename":
+            return self.rename(params["vms"][0]["name"], params["vms"][0]["to"], check=check)
+        if module == "rbd_trash":
+            for path in () if check else (f"{one['pool']}/{one['name']}" for one in params["images"]):
+                self.images[path] = self.trash.pop(path)
+            return {"changed": True, "diff": {}}
         wanted = params["vms"] if module == "vm_power" else []
         turned = [vm for vm in wanted if self.vms.get(vm["name"], vm)["power"] != vm["power"]]
         for vm in turned:

@@ -64,6 +64,7 @@ def test_there_and_back(bring, runs, files):
 
 
 def test_the_prediction(bring, runs):
+    runs.effects = []
     assert texts(rename(Changes(bring(called(FILES, "web1")), runs))) == [
         "hosts, line 28 mentions web1, and stays as it is.",
         "hosts, line 29 mentions web1, and stays as it is.",

@@ -9,12 +9,13 @@ from contextlib import suppress
 import pytest
 from cairn.errors import Refused
 from cairn.models import UNDER_WAY, ChangeState, Edit, Restart, RunState
-from cairn.server.changes import commits, withdrawals
+from cairn.server.changes import withdrawals
 from cairn.server.runs import change, rehearsal
 from cairn.server.runs.shortcut import Reach
 
 from ..conftest import OPS1
-from .simulation import SCALARS, Simulation
+from .conftest import predicted
+from .simulation import SCALARS
 
 SETTINGS = {
     "vm_memory": ["1GiB", "2GiB", "3GiB", "6GiB"],
@@ -26,23 +27,6 @@ SETTINGS = {
     "vm_backup_keep": [{"daily": 14}, {"daily": 7, "weekly": 4}, {"daily": 3, "weekly": 8}],
 }
 KINDS = ["settings"] * 5 + ["power", "grow", "grow", "add", "detach", "new", "remove", "rule", "rule", "group", "node"]
-
-
-@pytest.fixture
-def simulation(tmp_path, bring, monkeypatch):
-    monkeypatch.setattr(commits, "PREDICTION_TIMEOUT_SECONDS", 0)
-    found = Simulation(tmp_path, bring, monkeypatch)
-    found.runs.start("site", {}, OPS1)
-    found.drain()
-    assert found.nodes.vms.keys() == {"web1", "db1"}
-    found.nodes.journal.clear()
-    return found
-
-
-def predicted(simulation, edit):
-    proposed = simulation.changes.propose([edit], OPS1)
-    simulation.drain(only_checks=True)
-    return simulation.changes.get(proposed.id)
 
 
 def draw(dice, declared, number):
