@@ -26,6 +26,7 @@ function complain(element, text) {
   failed = element;
   place.textContent = text;
   place.hidden = false;
+  place.scrollIntoView({ block: "nearest" });
   if (!predicts(element)) return;
   const again = Object.assign(document.createElement("button"), { className: "link", textContent: "Check again" });
   again.setAttribute("form", element.id);
@@ -92,21 +93,51 @@ document.addEventListener("htmx:beforeSwap", ({ detail }) => {
   complain(element, ours ? said.join(" ") : `${silence(element)} (HTTP ${xhr.status})`);
 });
 
-// What was typed outlasts a new login, apart from passwords. So it does Back from the error page of a plain form.
-export function keep(onlyBack = false) {
+// What was typed outlasts a new login, apart from passwords.
+export function keep() {
   const values = controls().map((field) => [field.name, field.matches("[type=password], .masked, [data-secret]") ? "" : valueOf(field)]);
-  sessionStorage.setItem(KEPT, JSON.stringify({ address: location.href, values, onlyBack }));
+  sessionStorage.setItem(KEPT, JSON.stringify({ address: location.href, values }));
 }
 
 document.addEventListener("htmx:beforeOnLoad", ({ detail: { xhr } }) => { if (xhr.getResponseHeader("HX-Redirect")?.startsWith("/login")) keep(); });
 
-document.addEventListener("submit", (event) => { if (event.target.method === "post" && !event.defaultPrevented) keep(true); });
+// A plain form stays on the screen until a page of the console has come in its place.
+async function send(form, button) {
+  const [address, fields] = [button?.hasAttribute("formaction") ? button.formAction : form.action, new FormData(form, button)];
+  const answer = await fetch(address, { method: "POST", body: new URLSearchParams(fields) });
+  const page = new DOMParser().parseFromString(await answer.text(), "text/html"), main = $(".bar ~ main", page);
+  if (answer.redirected && (!main || $("[data-live]", main))) {
+    if ($(".login", page)) keep();
+    return location.assign(answer.url);
+  }
+  if (!main) {
+    const said = $$("[data-problem]", page).map((each) => each.textContent);
+    return complain(form, said.join(" ") || `${SILENT} ${UNSURE} (HTTP ${answer.status})`);
+  }
+  const passwords = answer.ok ? [] : $$("[type=password]", form);
+  if (answer.redirected) history.replaceState(null, "", answer.url);
+  document.title = page.title;
+  $("main").replaceWith(main);
+  htmx.process(main);
+  for (const { id, value } of passwords) Object.assign(document.getElementById(id) ?? {}, { value });
+  ($("[autofocus], [role=alert]:not([hidden]), [role=status]", main) ?? main).scrollIntoView({ block: "nearest" });
+  $("[autofocus]", main)?.focus();
+}
+
+document.addEventListener("submit", (event) => {
+  const { target: form, submitter } = event;
+  if (event.defaultPrevented || !form.matches(".bar ~ main form.fields[method=post]")) return;
+  event.preventDefault();
+  forgive();
+  const sent = send(form, submitter);
+  form.inert = true;
+  sent.catch(() => complain(form, `${SILENT} ${UNSURE}`)).finally(() => { form.inert = false; });
+});
 
 addEventListener("load", () => {
   const kept = JSON.parse(sessionStorage.getItem(KEPT));
   sessionStorage.removeItem(KEPT);
-  const back = performance.getEntriesByType("navigation")[0]?.type === "back_forward";
-  if (kept?.address !== location.href || (kept.onlyBack && !back)) return;
+  if (kept?.address !== location.href) return;
   controls().forEach((field, place) => {
     const [name, value] = kept.values[place] ?? [];
     if (name !== field.name || value === valueOf(field)) return;
