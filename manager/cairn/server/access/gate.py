@@ -32,6 +32,8 @@ OF_OWN_VMS = {
     "GET /groups/{group}/settings/{name}",
     "POST /groups/{group}/settings/{name}",
     "GET /vms/{name}",
+    "GET /vms/{name}/cables/{place}/plug",
+    "POST /vms/{name}/cables/{place}/plug",
     "GET /vms/{name}/console",
     "GET /vms/{name}/console/{kind}",
     "GET /vms/{name}/disks/{disk}/attach",

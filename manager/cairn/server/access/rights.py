@@ -9,7 +9,7 @@ from typing import Any
 from cairn.errors import Forbidden, Missing, Refused
 from cairn.models import Change, Edit, Role, Run, User, Verb
 from cairn.server.access.scope import check_vm, no_vm
-from cairn.server.inventory.origin import FROM, copied_interfaces
+from cairn.server.inventory.origin import FROM, copied_interfaces, only_plugs
 from cairn.server.manager import Manager
 from cairn.server.people import ITSELF, Users
 from cairn.server.people.tenant import tenancy_of
@@ -96,7 +96,8 @@ def _check_tenants_edit(users: Users, user: User, edit: Edit) -> None:
     if edit.settings.get("vm_from"):
         check_source(users, user, edit)
     once = {"vm_delete_disks"} if edit.remove else {"vm_reuse_disks"} if edit.new else set()
-    if (nics := edit.settings.get("vm_nics")) is not None and nics == copied_interfaces(users.declared, edit):
+    nics = edit.settings.get("vm_nics")
+    if nics is not None and (nics == copied_interfaces(users.declared, edit) or only_plugs(users.declared, edit)):
         once.add("vm_nics")
     if foreign := sorted(set(edit.settings) - TENANTS - once):
         what = ", ".join(foreign) + (hint(foreign[0], TENANTS, 0.8) or ".")

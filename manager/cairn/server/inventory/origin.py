@@ -28,3 +28,18 @@ def copied_interfaces(declared: Declared, edit: Edit) -> list[dict[str, Any]] | 
     """Return the interfaces that a new VM has from its original; None if it has no original."""
     found = FROM.fullmatch(str(edit.settings.get("vm_from") or "")) if edit.new else None
     return interfaces_like(declared, found["vm"]) if found else None
+
+
+def own_interfaces(declared: Declared, vm: str) -> list[dict[str, Any]]:
+    """Return the interfaces that are written for a VM itself. A copy of its group's would no longer follow those."""
+    found = next((one for one in declared.settings(vm) if one.name == "vm_nics"), None) if vm in declared.vms else None
+    nics = declared.lean("vm_nics", found.value) if found and found.file and not found.group else None
+    return nics if isinstance(nics, list) else []
+
+
+def only_plugs(declared: Declared, edit: Edit) -> bool:
+    """Whether an edit does nothing to the interfaces of a VM but plug their cables in or out."""
+    nics, old = edit.settings.get("vm_nics"), own_interfaces(declared, edit.host)
+    if edit.new or not isinstance(nics, list) or not old or len(nics) != len(old):
+        return False
+    return all(new in (was, was | {"link": True}, was | {"link": False}) for new, was in zip(nics, old, strict=True))

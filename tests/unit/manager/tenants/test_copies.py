@@ -36,3 +36,28 @@ def test_a_tenant_still_chooses_no_network(site, tenant):
         site.post(tenant, "changes", 403, {"edits": [edit]})
     # The group's network needs no setting, so no check of settings would see it.
     assert tenant.post("/new", data={"name": "web9", "source": "web1", "network": "lan"}).is_error
+
+
+def test_a_tenant_plugs_in_a_cable_and_changes_nothing_else_about_it(site, tenant):
+    admin, nic = site.user("ops1"), {"network": "dmz", "link": False}
+    assert site.apply(admin, site.propose(admin, host="web1", settings={"vm_nics": [nic]})) == "applied"
+    plugged = nic | {"link": True}
+    for nics in (
+        [plugged | {"network": "lan"}],
+        [plugged | {"groups": []}],
+        [plugged] * 2,
+        [],
+        [nic | {"link": "{{ 1 }}"}],
+    ):
+        site.post(tenant, "changes", 403, {"edits": [{"host": "web1", "settings": {"vm_nics": nics}}]})
+    # web2 has the interfaces of its group, and must go on following them.
+    inherited = site.inventory.declared().lean("vm_nics", site.inventory.declared().vms["web2"]["vm_nics"])
+    site.post(tenant, "changes", 403, {"edits": [{"host": "web2", "settings": {"vm_nics": inherited}}]})
+    next(vm for vm in site.cluster.now.vms if vm.name == "web1").nics[0].network = "dmz"
+    assert 'href="/vms/web1/cables/0/plug"' in tenant.get("/vms/web1").text
+    change = tenant.post("/vms/web1/cables/0/plug").headers["location"].rpartition("/")[2]
+    site.parts.runs.look()
+    assert site.apply(tenant, change) == "applied"
+    declared = site.inventory.declared()
+    assert declared.lean("vm_nics", declared.vms["web1"]["vm_nics"]) == [plugged]
+    assert "/plug" not in tenant.get("/vms/web1").text

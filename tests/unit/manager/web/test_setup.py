@@ -68,6 +68,11 @@ def test_backups_are_set_up(desk: Desk) -> None:
     assert (now["backup_password"], now["backup_ssh_key"]) == (SECRET, f"a\n{SECRET}\n")
     assert "own, plain have no backup yet." in desk.text("/backups").replace(" and ", ", ")
     assert desk.change("/backups/repository", {"backup_password": "x", "again": "x"}).title == "nodes: backup password"
+    assert 'href="/backups/off"' in desk.text("/backups")
+    off = applied(desk, "/backups/off")
+    assert "No VM is backed up any more." in [one.text for one in desk.parts.inventory.history.get(off.id).foretold]
+    assert not {"backup_repository", "backup_password"} & written(desk, "nodes").keys()
+    assert "Nothing is backed up." in desk.text("/backups")
 
 
 @pytest.mark.parametrize(

@@ -14,6 +14,7 @@ from fastapi.responses import Response
 
 from cairn.errors import Refused
 from cairn.models import Problem, Saved
+from cairn.server.inventory.setup import Keys
 from cairn.server.web.fields import Field
 from cairn.server.web.live import part
 from cairn.server.web.setup_forms import SetupForm, setup_form
@@ -126,3 +127,14 @@ def results(view: View, show: str = "") -> dict[str, Any]:
 def repository(_view: View) -> SetupForm:
     """Ask where backups go, and with which password."""
     return SetupForm("Where backups go", (), FIRST, MORE, {"again": ()})
+
+
+@setup_form(router, "/backups/off")
+def off(_view: View) -> SetupForm:
+    """Stop all backups."""
+    remark = (
+        "The backups that there are stay in the repository, but the cluster forgets it and its password. "
+        "Keep both, or you can't restore them."
+    )
+    gone: dict[Keys, None] = dict.fromkeys([("backup_repository",), ("backup_password",)])
+    return SetupForm("Turn backups off", (), fixed=gone, word="Turn off", remarks=[remark])

@@ -17,6 +17,7 @@ from cairn.models import ChangeState, Role, Vm, VmState
 from cairn.server.access import check_console
 from cairn.server.changes.disks import detached
 from cairn.server.inventory.declared import first_cd
+from cairn.server.inventory.origin import own_interfaces
 from cairn.server.references import why_no_snapshot
 from cairn.server.web import charts, entries, troubles
 from cairn.server.web.fields import vm_fields
@@ -175,9 +176,10 @@ def nics(view: View, name: str) -> dict[str, Any]:
     """List a VM's network interfaces."""
     declared = items_of(view.parts.inventory.declared(), name, "vm_nics")
     there = view.vm(name).nics
+    own = own_interfaces(view.parts.inventory.declared(), name) if view.may(Role.CHANGE, name) else []
     return _paired(
         view, name, [(nic.network, nic) for nic in there], [(nic.get("network", ""), nic) for nic in declared]
-    )
+    ) | {"unplugged": [place for place, nic in enumerate(own) if nic.get("link") is False]}
 
 
 def spaced(text: Any) -> str:

@@ -18,6 +18,7 @@ from cairn.server.changes.disks import part, pools_of
 from cairn.server.cluster.news.saved import owner
 from cairn.server.guests.images import kinds_of
 from cairn.server.inventory.inherited import set_by_groups
+from cairn.server.inventory.origin import own_interfaces
 from cairn.server.web.entries import change_of
 from cairn.server.web.fields import Field, label, vm_fields
 from cairn.server.web.items import Item, items_of, with_disk, with_nic
@@ -39,6 +40,7 @@ DETACHED = {
     "vm_disks": "Its data stays in the pool, and you can attach it again. Unmount it in the VM first.",
     "vm_nics": "The other network cards keep their addresses.",
 }
+PLUGGING = "A copy without cloud-init has the name and the addresses of its original. Change them on its screen first."
 NEW_DISK = "10GiB"
 router = APIRouter()
 
@@ -294,6 +296,29 @@ def detach(view: Look, name: str, variable: str, place: int, given: Answers) -> 
         return [Edit(host=name, settings=change(declared, name, place, None))]
 
     return propose(view, given, make, [], word="Detach")
+
+
+def _plugged(view: View, name: str, place: int) -> list[Item]:
+    """Return the network cards of a VM, with the cable of one plugged in."""
+    check(view, name)
+    nics = own_interfaces(view.parts.inventory.declared(), name)
+    if not 0 <= place < len(nics):
+        raise Missing(f"{name} has no such network card of its own.")
+    return [nic | {"link": True} if at == place else nic for at, nic in enumerate(nics)]
+
+
+@router.get("/vms/{name}/cables/{place}/plug")
+def ask_plugging(view: Look, name: str, place: int) -> Response:
+    """Show what it would mean to plug in the cable of a network card."""
+    title = f"{name}: plug in {_called('vm_nics', str(place), _plugged(view, name, place)[place])}"
+    return drawer(view, "form", name, title=title, remarks=[PLUGGING], at_once=True, first=[], values={})
+
+
+@router.post("/vms/{name}/cables/{place}/plug")
+def plug(view: Look, name: str, place: int, given: Answers) -> Response:
+    """Propose to plug in the cable of a network card."""
+    edits = [Edit(host=name, settings={"vm_nics": _plugged(view, name, place)})]
+    return propose(view, given, lambda: edits, [], word="Plug in")
 
 
 @router.get("/vms/{name}/rename")
