@@ -9,6 +9,7 @@ from urllib.parse import urlencode
 from cairn.models import UNDER_WAY, Change, ChangeState, Problem, Run, RunState
 from cairn.server.changes.effects import ADDRESSES
 from cairn.server.inventory.networks.kinds import VARIABLES
+from cairn.server.runs.shortcut import RESTORING
 from cairn.tenses import tensed, title_now
 from cairn.words import duration
 
@@ -69,6 +70,11 @@ class Entry:
     def predicts(self) -> bool:
         """Whether it is a run that only says what it would do."""
         return not self.change and self.run is not None and self.run.check
+
+    @property
+    def lacks_disks(self) -> bool:
+        """Whether it is refused because disks can't come back from the trash."""
+        return self.run is not None and any((one.title, one.state) == (RESTORING, "failed") for one in self.run.steps)
 
     @property
     def waits(self) -> str:

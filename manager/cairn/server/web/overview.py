@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from cairn.models import Level, Loss, NodeState, Problem, State
+from cairn.models import Level, Loss, NodeState, Problem, State, VmState
 from cairn.words import are, count, names
 
 RESERVE = "reserve"  # the key of the problem that the cluster could not lose a node
@@ -31,16 +31,26 @@ def headline(state: State) -> Headline:
     away = [node.name for node in state.nodes if node.state == NodeState.DRAINED]
     asleep = [node.name for node in state.nodes if node.state == NodeState.ASLEEP]
     first = next(iter(state.problems), None)
-    text = "Everything runs, and would go on without any one node."
+    runs, some_run = _running(state)
+    text = f"{runs}, and would go on without any one node." if some_run else f"{runs}."
     if first and first.key == RESERVE and len(state.problems) == 1:
-        text = f"Everything runs, but {first.text[0].lower()}{first.text[1:]}"
+        text = f"{runs}, but {first.text[0].lower()}{first.text[1:]}"
     elif first:
         text = first.text
     elif away:
-        text = f"Everything runs. {are(away)} drained."
+        text = f"{runs}. {are(away)} drained."
     elif asleep:
-        text = f"Everything runs. {are(asleep)} asleep."
+        text = f"{runs}. {are(asleep)} asleep."
     return Headline(text, first, away[0] if away else "")
+
+
+def _running(state: State) -> tuple[str, bool]:
+    """Say how many VMs run, and return whether any does. Those of a second cluster only have copies here."""
+    own = [vm for vm in state.vms if not vm.elsewhere]
+    running = sum(vm.state in (VmState.RUNNING, VmState.MIGRATING) for vm in own)
+    if running == len(own):
+        return "Everything runs", True
+    return f"{running} of {len(own)} VMs {'runs' if running == 1 else 'run'}" if running else "No VM runs", running > 0
 
 
 def outlook(loss: Loss) -> str:

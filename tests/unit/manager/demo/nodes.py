@@ -41,10 +41,18 @@ class Nodes:
     def __init__(self, cluster: DemoCluster, inventory: Inventory) -> None:
         self.cluster, self.inventory = cluster, inventory
         self._lock = threading.RLock()
+        self._established: dict[str, Settings] = {}
 
     def predict(self, run: Run) -> list[Effect]:
         """Return what a run will change, as the modules report it."""
         return [one for name in self._concerned(run) for one in self._differences(name, self._declared(run, name))]
+
+    def refusals(self, run: Run) -> list[Problem]:
+        """Return what preflight only knows from the nodes: that a new VM would get the disks of an earlier one."""
+        kept = {one.owner for one in self.cluster.unused if not one.trashed} - self._vms().keys()
+        new = [vm for vm in self._concerned(run) if vm in kept and self._declared(run, vm)["vm_state"] != "absent"]
+        text = "{0}: the cluster still has disks of an earlier {0}; move them to the trash, or choose another name."
+        return [Problem(text=text.format(vm), about=vm) for vm in new if not self._declared(run, vm)["vm_reuse_disks"]]
 
     def perform(self, run: Run) -> str:
         """Carry a run out, and return the table that it prints."""
@@ -81,7 +89,8 @@ class Nodes:
             after = {"state": "absent"} if absent else {"name": name}
             yield from differences({"before": {}, "after": {name: after}}, "vm") if bool(old) == absent else ()
             return
-        before, after = self._described(old), self._described(self._vm(name, settings))
+        before = self._described(old) | self._cables(self._established.get(name, settings))
+        after = self._described(self._vm(name, settings)) | self._cables(settings)
         changed = {key: after.get(key) for key in before | after if before.get(key) != after.get(key)}
         for key, value in changed.items():
             grows = key.startswith("disks.") and key in before and key in after
@@ -93,19 +102,26 @@ class Nodes:
         disks = {f"disks.{disk.name}": format_size(disk.size) for disk in vm.disks}
         return {"memory": format_size(vm.memory), "vcpus": vm.vcpus, **disks}
 
+    def _cables(self, settings: Settings) -> dict[str, bool]:
+        return {f"nics.{nic.get('network')}.link": nic.get("link") is not False for nic in settings["vm_nics"]}
+
     def _establish(self, name: str, settings: Settings) -> None:
         """Create, change or remove a VM. A disk that it loses stays in the pool, or goes to the trash."""
         vms, absent = self._vms(), settings["vm_state"] == "absent"
+        self._established[name] = settings
         old, new = vms.get(name), None if absent else self._vm(name, settings)
         kept = {image_of(name, disk) for disk in (new.disks if new else [])}
         lost = {image_of(name, disk): disk for disk in (old.disks if old else []) if image_of(name, disk) not in kept}
         trashed = datetime.now(UTC) if absent and settings["vm_delete_disks"] else None
         self.cluster.unused = [one for one in self.cluster.unused if one.path not in kept]
-        for disk in lost.values():
-            place = {"pool": disk.pool, "name": f"{name}.{disk.name}", "id": secrets.token_hex(6)}
-            self.cluster.unused.append(StoredImage(owner=name, size=disk.size, trashed=trashed, **place))
+        self._set_aside(name, list(lost.values()), trashed)
         self.cluster.images = self.cluster.images - set(lost) if trashed else self.cluster.images | kept | set(lost)
         self.cluster.change(vms=[vm for vm in (vms | {name: new}).values() if vm])
+
+    def _set_aside(self, name: str, disks: list[Disk], trashed: datetime | None) -> None:
+        for disk in disks:
+            place = {"pool": disk.pool, "name": f"{name}.{disk.name}", "id": secrets.token_hex(6)}
+            self.cluster.unused.append(StoredImage(owner=name, size=disk.size, trashed=trashed, **place))
 
     def _vm(self, name: str, settings: Settings) -> Vm:
         """Return a VM as its settings make it."""
@@ -133,10 +149,13 @@ class Nodes:
     do_report = do_balance = do_status
 
     def do_import(self, run: Run) -> str:
-        name = run.answers["vm"]
-        vm = self._vm(name, IMPORTED | {"vm_power": "running"}).model_copy(update={"declared": False})
+        return self._arrive(run.answers["vm"], IMPORTED)
+
+    def _arrive(self, name: str, variables: Settings) -> str:
+        """Start a VM that the inventory doesn't have, and return its lines."""
+        vm = self._vm(name, variables | {"vm_power": "running"}).model_copy(update={"declared": False})
         self.cluster.change(vms=list(({name: vm} | self._vms()).values()))
-        return f"To keep {name}, add this to the inventory:\n{inventory_lines({name: IMPORTED})}"
+        return f"To keep {name}, add this to the inventory:\n{inventory_lines({name: variables})}"
 
     def do_power(self, run: Run) -> None:
         power = POWER.get(run.answers["power"], VmState.RUNNING)
@@ -168,6 +187,27 @@ class Nodes:
         for vm in run.answers["vms"]:
             self.cluster.saved(vm).backups.append(Backup(id=secrets.token_hex(4), at=now, new=GIB, size=20 * GIB))
         self._update(run.answers["vms"], lambda _vm: {"backup": now})
+
+    def do_rollback(self, run: Run) -> None:
+        vm, now = run.answers["vm"], datetime.now(UTC)
+        before = Snapshot(name=f"rollback-{now:%Y%m%d-%H%M%S}", at=now, kind="rollback", by=run.author)
+        self.cluster.saved(vm).snapshots.append(before)
+        self._update([vm], lambda _vm: {"since": now})
+
+    def do_restore(self, run: Run) -> str:
+        old, name = run.answers["vm"], run.answers.get("new_name") or f"{run.answers['vm']}-restored"
+        known = self.inventory.declared(run.commit).vms.get(old, {})
+        variables = {key: known.get(key, value) for key, value in IMPORTED.items()}
+        variables = {key: self.inventory.declared().lean(key, value) for key, value in variables.items()}
+        networks = [{"network": nic["network"]} for nic in variables["vm_nics"]]
+        variables["vm_nics"] = networks if run.answers.get("connected", True) else []
+        return self._arrive(name, variables | {"vm_from": f"backup:{old}"})
+
+    def do_restore_over(self, run: Run) -> None:
+        name, now = run.answers["over"], datetime.now(UTC)
+        self._set_aside(name, self._vms()[name].disks, now)
+        self.cluster.saved(name).snapshots = []
+        self._update([name], lambda _vm: {"since": now})
 
     def do_drain(self, run: Run) -> None:
         node = run.answers["node"]

@@ -82,10 +82,12 @@ class DemoRuns(Runs):
         progress = folder.progress()
         try:
             self._await_claims(run, folder, progress)
-            for title in STEPS:
+            progress.problems = self.nodes.refusals(run)
+            for title in [] if progress.problems else STEPS:
                 if not folder.stop.exists():
                     self._step(run, folder, progress, Step(title=title, state="now"))
             progress.state = RunState.CANCELED if len(progress.steps) < len(STEPS) else RunState.DONE
+            progress.state = RunState.REFUSED if progress.problems else progress.state
             progress.ended = datetime.now(UTC)
             folder.write_progress(progress)
         finally:

@@ -85,3 +85,18 @@ KNOWN = LOST.model_copy(update={"acknowledged": "ops1"})
 def test_the_first_sentence(problems: list[Problem], drained: bool, sentence: str) -> None:
     state = cluster(node2=NodeState.DRAINED if drained else NodeState.ONLINE)
     assert overview.headline(state.model_copy(update={"problems": problems})).text == sentence
+
+
+@pytest.mark.parametrize(
+    ("states", "problems", "sentence"),
+    [
+        (["running", "migrating"], [], "Everything runs, and would go on without any one node."),
+        (["running", "running", "stopped"], [], "2 of 3 VMs run, and would go on without any one node."),
+        (["running", "paused"], [RESERVE], "1 of 2 VMs runs, but losing node1 would leave 2 VMs off."),
+        (["stopped"], [], "No VM runs."),
+    ],
+)
+def test_the_first_sentence_counts_the_vms_that_are_off(states, problems, sentence):
+    vms = [Vm(name=f"vm{number}", state=one) for number, one in enumerate(states)]
+    vms.append(Vm(name="copy", state="stopped", elsewhere="west"))
+    assert overview.headline(cluster().model_copy(update={"vms": vms, "problems": problems})).text == sentence

@@ -111,3 +111,19 @@ def test_a_copy_shares_nothing_that_must_be_unique(bring: Bring) -> None:
 def test_a_free_name(vm: str, name: str) -> None:
     taken: Any = {"web1", "web2", "cairn"}
     assert free_name(vm, taken) == name
+
+
+def test_the_simulated_manager_rolls_back_and_restores(visit, manager):
+    def do(verb, **answers):
+        admin.post("/api/v1/runs", json={"verb": verb, "answers": answers}).raise_for_status()
+        return {vm.name: vm for vm in manager.cluster.now.vms}
+
+    admin = visit("ops1")
+    since = do("status")["erp1"].since
+    assert do("rollback", vm="erp1", snapshot="before-upgrade")["erp1"].since > since
+    assert manager.cluster.saved("erp1").snapshots[-1].kind == "rollback"
+    copy = do("restore", vm="erp1", connected=False)["erp1-restored"]
+    assert (copy.state, copy.declared, copy.nics) == ("running", False, [])
+    do("restore_over", over="erp1")
+    assert "erp1.disk0" in [one.name for one in manager.cluster.unused if one.trashed]
+    assert manager.cluster.saved("erp1").snapshots == []

@@ -8,8 +8,9 @@ from typing import Any
 from urllib.parse import parse_qs, urlsplit
 
 import pytest
-from cairn.models import ChangeState, Edit, Load, Problem, RunState, Saved, Snapshot
+from cairn.models import ChangeState, Edit, Load, Problem, RunState, Saved, Snapshot, Step
 from cairn.server.runs.catalogue import title_of
+from cairn.server.runs.shortcut import RESTORING
 from cairn.server.web.charts import charts
 from cairn.server.web.entry import Entry
 from cairn.server.web.pages.saved import summary
@@ -133,3 +134,26 @@ def test_the_login_leads_back_to_the_page(visit: Visit, method: str, path: str, 
     said = visit().request(method, path, headers=headers).headers
     login = said.get("location") or said["hx-redirect"]
     assert parse_qs(urlsplit(login).query) == {"to": ["/vms?text=web&state=off"]}
+
+
+def test_a_removal_that_can_not_be_undone_says_why(visit: Visit, manager: Any) -> None:
+    def done(**edit: Any) -> str:
+        change = manager.changes.propose([Edit(**edit)], OPS1).id
+        manager.changes.apply(change, OPS1)
+        return change
+
+    def undone(change: str) -> str:
+        return client.post(f"/changes/{change}/revert", follow_redirects=True).text
+
+    client = visit("ops1")
+    kept, trashed = done(host="git1", remove=True), done(host="web2", remove=True, settings={"vm_delete_disks": True})
+    assert "disks of an earlier git1" in manager.changes.propose([Edit(host="git1", new=True)], OPS1).problems[0].text
+    done(host="nodes", whole_group=True, settings={"preflight_quotas": {"shop": {"vms": 1}}})
+    assert ("quota allows 1" in undone(trashed), "empty disks" in undone(trashed)) == (True, False)
+    done(host="ci1", new_name="git1")
+    assert "There is another git1 now" in undone(kept)
+
+
+def test_empty_disks_are_offered_if_the_trash_lacks_the_old_ones(manager: Any) -> None:
+    run = manager.runs.list()[0].model_copy(update={"steps": [Step(title=RESTORING, state="failed")]})
+    assert Entry(None, run).lacks_disks
