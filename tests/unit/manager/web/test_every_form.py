@@ -23,6 +23,7 @@ from .forms import Form, Page
 OTHERS = ("/alerts/", "/login", "/logout", "/me/", "/users", "/problems/", "/changes/", "/runs/")
 OTHERS += ("/uploads", "/images/", "/import/")  # These need a file; see test_guests.py.
 OTHERS += ("/pools/of/", "/quotas/of/")  # These need a pool or a quota; see test_setup.py.
+OTHERS += ("/backups/off", "/vms/{name}/cables/")  # See test_setup.py and tenants/test_copies.py.
 ELSEWHERE = ("/handbook", "/history", "/search", "/changes", "/runs", "/api", "/me")
 # What a group may set for all its VMs, and what somebody wants instead for one of them. None can be a default.
 INHERITED: dict[str, tuple[Any, Any]] = {

@@ -13,7 +13,7 @@ from cairn.server.web.picture import MOST
 from ..conftest import OPS1, Visit
 
 PAGES = {
-    "/": "Everything runs, but until node2 is back, losing another node would leave 2 VMs off.",
+    "/": "13 of 14 VMs run, but until node2 is back, losing another node would leave 2 VMs off.",
     "/?without=node1": "Without node1, it would be like this.",
     "/vms": "legacy1",
     "/vms?text=nothing": "No VM matches.",

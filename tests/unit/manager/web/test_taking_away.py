@@ -5,7 +5,8 @@ from __future__ import annotations
 import asyncio
 from types import SimpleNamespace
 
-from cairn.models import Edit, Pool, RunState
+from cairn.models import Edit, Pool, RunState, Step
+from cairn.server.runs.shortcut import RESTORING
 from cairn.server.web import live
 from cairn.server.web.view import View
 
@@ -65,6 +66,8 @@ def test_a_revert_without_its_disks_offers_empty_ones(desk):
     back = desk.post(f"/changes/{removal.id}/revert", {})
     desk.runs.get(back.run).state = RunState.REFUSED
     way = f"/changes/{removal.id}/revert?empty_disks=true"
+    assert way not in desk.text(f"/changes/{back.id}")
+    desk.runs.get(back.run).steps = [Step(title=RESTORING, state="failed")]
     assert f'formaction="{way}"' in desk.text(f"/changes/{back.id}")
     assert (back.restores, desk.post(way, {}).restores) == (["vms/plain.disk0"], [])
 

@@ -8,9 +8,8 @@ from typing import Any
 from urllib.parse import parse_qs, urlsplit
 
 import pytest
-from cairn.models import ChangeState, Edit, Load, Problem, RunState, Saved, Snapshot, Step
+from cairn.models import ChangeState, Edit, Load, Problem, RunState, Saved, Snapshot
 from cairn.server.runs.catalogue import title_of
-from cairn.server.runs.shortcut import RESTORING
 from cairn.server.web.charts import charts
 from cairn.server.web.entry import Entry
 from cairn.server.web.pages.saved import summary
@@ -152,8 +151,3 @@ def test_a_removal_that_can_not_be_undone_says_why(visit: Visit, manager: Any) -
     assert ("quota allows 1" in undone(trashed), "empty disks" in undone(trashed)) == (True, False)
     done(host="ci1", new_name="git1")
     assert "There is another git1 now" in undone(kept)
-
-
-def test_empty_disks_are_offered_if_the_trash_lacks_the_old_ones(manager: Any) -> None:
-    run = manager.runs.list()[0].model_copy(update={"steps": [Step(title=RESTORING, state="failed")]})
-    assert Entry(None, run).lacks_disks

@@ -18,7 +18,6 @@ from cairn.server.changes.disks import part, pools_of
 from cairn.server.cluster.news.saved import owner
 from cairn.server.guests.images import kinds_of
 from cairn.server.inventory.inherited import set_by_groups
-from cairn.server.inventory.origin import own_interfaces
 from cairn.server.web.entries import change_of
 from cairn.server.web.fields import Field, label, vm_fields
 from cairn.server.web.items import Item, items_of, with_disk, with_nic
@@ -300,10 +299,9 @@ def detach(view: Look, name: str, variable: str, place: int, given: Answers) -> 
 
 def _plugged(view: View, name: str, place: int) -> list[Item]:
     """Return the network cards of a VM, with the cable of one plugged in."""
-    check(view, name)
-    nics = own_interfaces(view.parts.inventory.declared(), name)
+    nics = _written(view, name)["vm_nics"] or []
     if not 0 <= place < len(nics):
-        raise Missing(f"{name} has no such network card of its own.")
+        raise Missing(f"{name} has no such network card.")
     return [nic | {"link": True} if at == place else nic for at, nic in enumerate(nics)]
 
 
