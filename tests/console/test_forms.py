@@ -33,6 +33,11 @@ NUMBERS = count(1)
 def furnish(desk: Desk, vm: str, tmp_path) -> None:
     """Provide what some forms need: a detached disk, a group and a pool that nobody uses, and so on."""
     desk.parts.cluster.images |= {f"vms/{vm}.old"}
+    backups = {"backup_repository": "nfs:192.0.2.6:/old", "backup_password": "Correct-horse-6"}
+    declared = desk.parts.inventory.declared()
+    nics = [nic | {"link": False} for nic in declared.lean("vm_nics", declared.vms[vm]["vm_nics"])]
+    edits = Edit(host="nodes", whole_group=True, settings=backups), Edit(host=vm, settings={"vm_nics": nics})
+    desk.cairn.apply(desk.cairn.propose(*edits).id)
     group = NetworkEdit(kind=NetworkKind.SECURITY_GROUP, name="unused", new=True)
     desk.cairn.apply(desk.cairn.propose_network(group).id)
     of_nodes = {"ceph_pools": {"vms": {}, "unused": {}}, "preflight_quotas": {"shop": {"vms": 99}}}
