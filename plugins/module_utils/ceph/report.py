@@ -172,6 +172,8 @@ def report(root: Path = ROOT) -> Object:
     external = external_settings(root / "etc/ceph/ceph.conf")
     return conf | {
         "fsid": conf["fsid"] or (external or {}).get("fsid"),
+        # As the inventory has them: without the port that the role adds.
+        "monitors": [one.removesuffix(":3300") for one in conf["monitors"]],
         "external": external,
         "marked": owner.is_marked(root),
         "adoption": owner.adoption(root),

@@ -45,7 +45,7 @@ def absent(inventory: Inventory) -> dict[str, Object]:
     )
     reports = [facts["ceph"] for facts in answers(inventory)]
     stores = [store_of(facts) for facts in answers(inventory)]
-    written = {one.removesuffix(":3300").strip("[]") for own in reports if own["ours"] for one in own["monitors"]}
+    written = {one.strip("[]") for report in reports if report["ours"] for one in report["monitors"]}
     # If all monitors are stopped, none reports the others.
     monitors = {name for store in stores for name in store.voters} or {
         name for name, own in hosts.items() if own in written

@@ -155,3 +155,9 @@ def test_one_module_at_a_time(tmp_path: Path) -> None:
     first.release()
     second.take()
     second.release()
+
+
+def test_the_monitors_are_reported_without_their_port(tmp_path: Path) -> None:
+    (tmp_path / "etc/ceph").mkdir(parents=True)
+    (tmp_path / "etc/ceph/ceph.conf").write_text(f"{ceph_report.HEADER}\nmon_host = 10.0.0.1:3300 [fd00::3300]:3300\n")
+    assert ceph_report.report(tmp_path)["monitors"] == ["10.0.0.1", "[fd00::3300]"]
