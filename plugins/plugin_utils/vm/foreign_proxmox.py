@@ -199,3 +199,5 @@ def of_devices(settings: Settings) -> Iterator[str]:
     filled = (key for key in boot_order(settings) if volume(settings.get(key, "")) or NIC.fullmatch(key))
     if (first := next(filled, None)) and not is_disk(first, settings.get(first, "")):
         yield f"It boots from {first} first; here it boots from its disk."
+    hard = {key for key, value in settings.items() if is_disk(key, value)}
+    yield from guest_hardware.boot_notes(len(hard), is_named=not hard.isdisjoint(boot_order(settings)))

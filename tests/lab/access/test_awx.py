@@ -102,10 +102,9 @@ def test_no_event_has_a_secret(awx, inventory):
     run(awx, "status")
     machines = leaks.Lab(inventory)
     secrets = machines.secrets()
-    for file in ("/etc/cairn/key.pem", "/etc/cairn/first-password", "/var/lib/cairn/.ssh/manager"):
-        # The first lines of a key say what kind it is, and have its public half.
-        lines = machines.ask("console", f"cat {file}").splitlines()
-        secrets |= dict.fromkeys(lines[3:4] or lines[:1], file)
+    for file in ("/etc/cairn/key.pem", "/etc/cairn/first-password"):
+        secrets |= dict.fromkeys(leaks.pieces(machines.ask("console", f"cat {file}").encode()), file)
+    secrets["PRIVATE KEY-----"] = "a private key"
     assert "Power-of-node1" in secrets
     events = [(event.get("event_data", {}).get("task"), json.dumps(event)) for job in awx.jobs for event in job.events]
     assert len(events) > 20

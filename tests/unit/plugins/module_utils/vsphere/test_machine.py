@@ -68,7 +68,9 @@ def test_the_place_and_the_disks():
     layout = vim.vm.FileLayoutEx
     files = [layout.FileInfo(key=3, type="diskExtent", size=5), layout.FileInfo(key=4, type="diskDescriptor", size=9)]
     chain = layout.DiskLayout(key=2000, chain=[layout.DiskUnit(fileKey=[3, 4])])
-    order = [vim.vm.BootOptions.BootableCdromDevice(), vim.vm.BootOptions.BootableDiskDevice(deviceKey=2001)]
+    # The first of these disks was removed.
+    named = (vim.vm.BootOptions.BootableDiskDevice(deviceKey=key) for key in (2005, 2001))
+    order = [vim.vm.BootOptions.BootableCdromDevice(), *named]
     boot = vim.vm.BootOptions(bootOrder=order, efiSecureBootEnabled=True)
     more = {"layoutEx": layout(file=files, disk=[chain]), "config_bootOptions": boot, "config_firmware": "efi"}
     found = machine(disk(), disk(2001), DEVICE.VirtualTPM(key=11000), **more)

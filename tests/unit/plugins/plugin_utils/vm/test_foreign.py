@@ -154,7 +154,8 @@ def test_the_disks_of_libvirt(boot: str, names: list[str]) -> None:
     [("", "ide0"), ("boot: cdn\nbootdisk: virtio0", "virtio0"), ("boot: order=sata0\nbootdisk: virtio0", "sata0")],
 )
 def test_the_boot_disk_of_proxmox(boot: str, first: str) -> None:
-    assert from_proxmox(f"ide0: a:1\nsata0: a:2\nvirtio0: a:3\n{boot}")["disks"][0]["name"] == first
+    found = from_proxmox(f"ide0: a:1\nsata0: a:2\nvirtio0: a:3\n{boot}")
+    assert (found["disks"][0]["name"], "names no boot disk" in str(found["notes"])) == (first, not boot)
 
 
 def test_a_machine_without_disks() -> None:
