@@ -355,11 +355,11 @@ passthrough-smoke test-passthrough test-pci test-kernel test-vlans test-ovn:
 
 bench: $(patsubst benchmarks/%.py,bench-%,$(filter-out benchmarks/_% $(APART:%=benchmarks/%.py),$(wildcard benchmarks/*.py))) ## run all benchmarks but the following; bench-NAME runs one
 
-bench-failover: ## measure failovers, also with the defaults of Pacemaker and Ceph
+bench-failover: export INVENTORY = $(CURDIR)/build/lab-faults/hosts
+bench-failover: ## measure three kinds of failover, also with the defaults of Pacemaker and Ceph, on separate labs; RUNS=20, MINUTES=35
 
 bench-power-loss: export INVENTORY = $(CURDIR)/build/lab-faults/hosts
-bench-power-loss: venv ## measure only the loss of power of bench-failover, on a separate lab; takes 45 minutes
-	rm -f build/bench/failover-*.json
+bench-power-loss: venv ## measure only the fastest fault of bench-failover; takes 45 minutes
 	$(RECORDED) $(LIMITED) python benchmarks/failover.py --faults killed leader
 
 bench-balance: /usr/bin/hbal ## compare the planner of balance.yml with Ganeti's hbal and hcheck; needs no lab

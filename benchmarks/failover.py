@@ -1,16 +1,16 @@
-"""Measure how long VMs are down after their node loses power or falls silent, and how long VMs on other nodes stall.
+"""Measure how long VMs are down after their node is lost, and how long VMs on other nodes stall.
 
-    python benchmarks/failover.py [--runs 20] [--only ours|baseline] [--faults killed cut]
+    make bench-failover [RUNS=20] [MINUTES=35] [KIND=ours|baseline] [ONLY="killed cut"]
 
-The faults: `killed` is a loss of power, `cut` a node that has power but stays silent, `power` one whose BMC can't say,
-and `pause_deaf` one that returns just in time. `follower` is a loss of power of a node that leads neither Pacemaker nor
-the monitors, `leader` of one that leads both, and `crowd` of one with 30 VMs (_crowd.py). These get a fifth, a seventh
-and a tenth of the runs. ONLY in the environment selects faults, too.
+The faults: `killed` is a node that is off while its BMC says so, `power` one whose cords are pulled, so that its BMC is
+dead too, and `cut` one that hangs: it is silent, and its BMC says that it is on. `power_slow` and `cut_slow` have BMCs
+that need 3 s for each request. Only on request, `follower` and `leader` are `killed` for a node that leads neither or
+both of Pacemaker and the monitors, and `crowd` for one with 30 VMs (_crowd.py).
 
-Needs a converged lab (INVENTORY); build/lab-faults/hosts is rebuilt. Each run is a fault of test-outages with all
-its checks. For the baseline, the lab is then recreated with the same VMs and the defaults of Pacemaker, VirtualDomain
-and Ceph (_defaults.py), and left like that. Writes to build/bench: failover.json has the figures, failover.svg is a
-picture of the medians, and failover-ours.json and failover-baseline.json have the single runs.
+It builds the lab of test-outages, and then the same with the defaults of Pacemaker, VirtualDomain and Ceph
+(_defaults.py). Each run has all checks of test-outages. The faults take turns until each has RUNS runs, or MINUTES are
+over. Each run is saved in build/bench/failover-runs.json, and counts for later calls until you delete that file.
+failover.json has the figures, and failover.svg is a picture of the medians.
 """
 
 from __future__ import annotations
@@ -22,46 +22,61 @@ import math
 import os
 import re
 import statistics
+import subprocess
 import sys
-from contextlib import ExitStack
+import time
+from contextlib import suppress
+from functools import partial
 from pathlib import Path
 
 import _crowd
-from _bench import INVENTORY, OUTPUT, Bench, Object, ansible
+from _bench import INVENTORY, OUTPUT, ROOT, Bench, Object, ansible
 from _defaults import install
 from _timeline import EVENTS, svg
 
-from tests.lab.harness.basics import recreate
-from tests.lab.harness.cluster import Cluster
+from tests.lab.harness.basics import Failure, recreate, wait
+from tests.lab.harness.cluster import PYTHON, Cluster
+from tests.lab.harness.injection import wait_on
 from tests.lab.harness.labs import Lab
 from tests.lab.harness.scenarios import SCENARIOS, Scenario
-from tests.lab.harness.trial import Trial, play
+from tests.lab.harness.trial import HEALTHY_SECONDS, Trial, begin, elsewhere, play, unmoved
 
-# The defaults never fail over without a BMC, and fence a node that pauses.
-FAULTS = {
-    "ours": ("killed", "follower", "leader", "cut", "power", "pause_deaf", "crowd"),
-    "baseline": ("killed", "cut"),
+# The runs of each fault on each kind of lab.
+Results = dict[str, dict[str, list[Object]]]
+# The faults of the README's table, each with its words in the figures, and the target for the failover.
+TABLE = {
+    "killed": ("after a node goes off and its BMC says so", "6.5 s"),
+    "power": ("after a node and its BMC lose power", "12.5 s"),
+    "cut": ("after a node falls silent", "12.5 s"),
+    "power_slow": ("after a node and its BMC lose power, with slow BMCs", "12.5 s"),
+    "cut_slow": ("after a node falls silent, with slow BMCs", "12.5 s"),
 }
+FAULTS = {"ours": (*TABLE, "follower", "leader", "crowd"), "baseline": ("killed", "cut", "power")}
+# These faults get only a part of the runs.
+DIVISORS = {"follower": 5, "leader": 7, "crowd": 10}
 OWN_LAB = Lab("faults")
-WITHIN_SECONDS = 300.0
-# A server's firmware takes minutes. A node of the lab would boot at once, on the cores that start its VMs elsewhere.
-# These times outlast a failover. With less, the defaults would get the lost OSD back, and start VMs on the lost node.
-FIRMWARE_SECONDS = {"ours": 8.0, "baseline": 30.0}
+WITHIN_SECONDS = 120.0
+SLOW_BMC_SECONDS = 3.0
+# The defaults can't fence without the BMC, however long they try. One run of this length shows that.
+IN_VAIN_SECONDS = 60.0
+# Our lab's share of the minutes that are left for runs.
+OUR_SHARE = 0.78
 TITLES = {"ours": "cairn.hci", "baseline": "defaults"}
-# The name and the target of the figure for each fault that moves VMs.
-FAILOVERS = {
-    "killed": ("failover after a loss of power", "6.5 s"),
-    "cut": ("failover after a node falls silent", "15 s"),
-    "power": ("failover after a node and its BMC lose power", "15 s"),
-}
-STALL = ("stall of the disks of VMs on other nodes", "5 s")
-# For a loss of power, as a share of the time with the defaults: what is measured, how, and the target.
+STALL = "stall of the disks of other VMs"
+# For `killed`, as a share of the time with the defaults: what is measured, how, and the target.
 SHARES = (
     ("failover", "elsewhere", "median", "0.18"),
     ("failover", "elsewhere", "95th percentile", "0.22"),
-    ("stall of the disks of other VMs", "stall", "median", "0.1"),
+    (STALL, "stall", "median", "0.1"),
 )
 WITH_DEFAULTS = ", with the defaults"
+# For 20 s after a node has joined, it fences nobody whose BMC can't vouch, as after a power cut. That must not reach
+# beyond the 10 s of the next fault.
+SETTLE = """
+import time
+from ansible_collections.cairn.hci.plugins.module_utils.agent.membership import load
+time.sleep(max(load().since + 10 - time.monotonic(), 0))
+"""
 # Log messages on a surviving node (from corosync's totemsrp.c and pacemaker-fenced).
 DETECTED = re.compile(r"TOTEM.*A new membership")
 FENCED = re.compile(r"Operation '(?:reboot|off)'.*targeting (\S+).*: (?:OK|complete)", re.IGNORECASE)
@@ -116,35 +131,104 @@ def save_journals(cluster: Cluster, trial: Trial) -> None:
 
 
 def scenario_on(node: str, cluster: Cluster) -> Scenario:
-    """Return the loss of power, after making a node the busiest."""
+    """Return the fault `killed`, after making a node the busiest."""
     ansible("playbooks/vm/migrate.yml", "-e", f"vms={','.join(list(cluster.guests)[:2])}", "-e", f"to={node}")
     return next(one for one in SCENARIOS if one.name == "killed")
 
 
-def scenario(cluster: Cluster, name: str) -> Scenario:
+def prepare(cluster: Cluster, name: str, *, latency: float) -> None:
+    """Set the speed of the BMCs, and keep a node in its firmware when it is switched on.
+
+    That takes a server minutes. A node of the lab would boot at once, on the cores that start its VMs elsewhere.
+    """
+    for node in cluster.nodes.values():
+        cluster.lab.driver.slow_down_bmc(node, latency)
+    # From now on, wait_on notices a boot.
+    cluster.lab.driver.delay_bmc(cluster.nodes[name], 0)
+    cluster.lab.driver.delay_boot(cluster.nodes[name], HEALTHY_SECONDS)
+
+
+def release(cluster: Cluster, name: str, *, switching: bool) -> None:
+    """Let a node boot at once. If the cluster is still `switching` it off and on, that has to end first."""
+    driver, node = cluster.lab.driver, cluster.nodes[name]
+    try:
+        for one in cluster.nodes.values():
+            driver.slow_down_bmc(one, 0)
+        driver.start_bmc(node, node.bmc.address or str(cluster.lab.gateway))
+        if switching:
+            wait_on(cluster, name)
+    finally:
+        driver.delay_boot(node, 0)
+        cluster.kill(name)
+
+
+def scenario(cluster: Cluster, kind: str, name: str) -> Scenario:
     """Return a fault. For `follower` and `leader`, two VMs move to such a node, as many as the busiest usually has."""
     # Each loss of the DC elects another one. If that is never the leader, the run doesn't count for the ratio.
     for _attempt in range(10 if name == "leader" else 0):
         if (dc := cluster.dc()) == cluster.leader():
             break
-        play(cluster, dataclasses.replace(scenario_on(dc, cluster), within=WITHIN_SECONDS, stall=0))
+        play(cluster, scenario_on(dc, cluster))
     if name == "leader":
         found = scenario_on(cluster.leader(), cluster)
     elif name == "follower":
         found = scenario_on(next(one for one in cluster.nodes if one not in {cluster.dc(), cluster.leader()}), cluster)
     else:
-        found = next(one for one in SCENARIOS if one.name == name)
-    return dataclasses.replace(found, within=WITHIN_SECONDS, stall=0)
+        found = next(one for one in SCENARIOS if one.name == name.removesuffix("_slow"))
+    return dataclasses.replace(
+        found,
+        name=name,
+        within=WITHIN_SECONDS,
+        before=((partial(prepare, latency=SLOW_BMC_SECONDS if name.endswith("_slow") else 0), "busy"),),
+        heal=((partial(release, switching=kind == "ours"), "busy"),),
+        # No VM waits for a slow BMC, so the old copy, which can neither write nor be reached, outlives the new start.
+        copies=name == "cut_slow",
+    )
 
 
-def trials(cluster: Cluster, kind: str, count: int, faults: list[str]) -> None:
-    """Run the faults, and save all results after each run."""
-    found: dict[str, list[Object]] = {name: [] for name in FAULTS[kind] if name in faults}
-    for name, results in found.items():
-        for number in range(math.ceil(count / {"follower": 5, "leader": 7, "crowd": 10}.get(name, 1))):
-            results.append(_crowd.measure(cluster) if name == "crowd" else run(cluster, scenario(cluster, name)))
-            print(f"{number + 1:2} {name}: {results[-1]}", file=sys.stderr, flush=True)
-            kept(kind).write_text(json.dumps(found, indent=1) + "\n")
+def in_vain(cluster: Cluster) -> Object:
+    """Pull the cords of a node of the baseline, which doesn't recover from that."""
+    wait(cluster.ill, HEALTHY_SECONDS)
+    trial = begin(cluster, next(one for one in SCENARIOS if one.name == "power"))
+    with suppress(Failure):
+        wait(lambda: unmoved(cluster, trial), IN_VAIN_SECONDS)
+    moved = None if unmoved(cluster, trial) else max(elsewhere(cluster, trial).values())
+    stalls = [cluster.acks.stall(one, trial.start, time.monotonic()) for one in cluster.guests if one not in trial.hit]
+    return {"elsewhere": moved, "stall": max(stalls, default=0.0), "wrong": [], "events": {}}
+
+
+def next_fault(found: dict[str, list[Object]], faults: list[str], count: int) -> str | None:
+    """Return the fault that is furthest from `count` runs, so that all have about as many whenever the time is over."""
+    done = {name: len(found.get(name, [])) * DIVISORS.get(name, 1) for name in faults}
+    return min((name for name in faults if done[name] < count), key=done.__getitem__, default=None)
+
+
+def trials(cluster: Cluster, kind: str, found: Results, options: argparse.Namespace, end: float) -> None:
+    """Add runs until there are enough, or the next one would outlast `end`. Each fault gets at least one."""
+    own, taken = found.setdefault(kind, {}), 0.0
+    faults = [name for name in FAULTS[kind] if name in options.faults]
+    last = kind == "baseline" and "power" in faults and not own.get("power")
+    faults, end = [name for name in faults if (kind, name) != ("baseline", "power")], end - last * IN_VAIN_SECONDS
+    while (name := next_fault(own, faults, options.runs)) and (time.monotonic() + taken < end or not own.get(name)):
+        start = time.monotonic()
+        if kind == "ours" and name.startswith(("power", "cut")):
+            for node in cluster.nodes:
+                cluster.run(node, f"{PYTHON} -", stdin=SETTLE.encode())
+        result = _crowd.measure(cluster) if name == "crowd" else run(cluster, scenario(cluster, kind, name))
+        taken = time.monotonic() - start
+        save(found, kind, name, result | {"seconds": round(taken)})
+    if last:
+        save(found, kind, "power", in_vain(cluster))
+
+
+def save(found: Results, kind: str, name: str, result: Object) -> None:
+    """Add a run to the results and to their file."""
+    commit = subprocess.run(("git", "rev-parse", "--short", "HEAD"), cwd=ROOT, capture_output=True, check=False).stdout
+    runs = found[kind].setdefault(name, [])
+    runs.append(result | {"commit": commit.decode().strip()})
+    print(f"{len(runs):2} {name}, {TITLES[kind]}: {result}", file=sys.stderr, flush=True)
+    kept("new").write_text(json.dumps(found, indent=1) + "\n")
+    kept("new").replace(kept("runs"))
 
 
 def run(cluster: Cluster, fault: Scenario) -> Object:
@@ -157,34 +241,36 @@ def run(cluster: Cluster, fault: Scenario) -> Object:
     return result | {"leads": leads, "events": events(cluster, trial)}
 
 
-def kept(kind: str) -> Path:
-    """Return the file with the results of one kind of lab."""
+def kept(name: str) -> Path:
+    """Return a file of results."""
     OUTPUT.mkdir(parents=True, exist_ok=True)
-    return OUTPUT / f"failover-{kind}.json"
+    return OUTPUT / f"failover-{name}.json"
 
 
 def add(bench: Bench, kind: str, found: dict[str, list[Object]]) -> None:
     """Add the figures of one kind of lab. Call this for the baseline first."""
     suffix = WITH_DEFAULTS if kind == "baseline" else ""
-    # A VM that didn't start elsewhere in time counts as WITHIN_SECONDS.
-    values = {
-        FAILOVERS[name]: [each["elsewhere"] or WITHIN_SECONDS for each in of]
-        for name, of in found.items()
-        if name in FAILOVERS
-    }
-    runs = [each for name, of in found.items() if name != "crowd" for each in of]
-    values |= {STALL: [each["stall"] for each in runs]} if runs else {}
-    for (title, target), each in values.items():
-        metric = f"{title}, 95th percentile"
-        against = next((figure for figure in bench.figures if figure["metric"] == metric + WITH_DEFAULTS), None)
-        note = f"median {statistics.median(each):.1f} s, longest {max(each):.1f} s"
-        bench.add(metric + suffix, each, "s", of=p95, against=against, target="" if suffix else target, note=note)
-    wrong = [float(len(each["wrong"])) for each in runs]
+    for name, runs in ((name, found[name]) for name in TABLE if found.get(name)):
+        words, target = TABLE[name]
+        # A run in which a VM didn't start elsewhere counts as the whole wait.
+        limit = IN_VAIN_SECONDS if (kind, name) == ("baseline", "power") else WITHIN_SECONDS
+        figures = (
+            (f"failover {words}", [each["elsewhere"] or limit for each in runs], target),
+            (f"{STALL} {words}", [each["stall"] for each in runs], "5 s"),
+        )
+        for title, values, bound in figures:
+            metric, never = f"{title}, 95th percentile", p95(values) == limit
+            theirs = next((one for one in bench.figures if one["metric"] == metric + WITH_DEFAULTS), None)
+            note = "no failover in that time" if never else f"median {statistics.median(values):.1f} s"
+            note += f", longest {max(values):.1f} s, at {' and '.join(sorted({each['commit'] for each in runs}))}"
+            remarks = {"target": "" if suffix else bound, "note": note}
+            bench.add(metric + suffix, values, "s", of=p95, against=theirs if p95(values) else None, **remarks)
+    wrong = [float(len(each["wrong"])) for name, runs in found.items() if name != "crowd" for each in runs]
     bench.add(f"failed checks in all failovers{suffix}", wrong, "", of=sum, target="" if suffix else "0")
 
 
 def add_ratios(bench: Bench, ours: dict[str, list[Object]], baseline: dict[str, list[Object]]) -> None:
-    """Add the figures about a loss of power that compare two kinds of runs, if there are both."""
+    """Add the figures about `killed` that compare two kinds of runs, if there are both."""
 
     def seconds(runs: list[Object], key: str = "elsewhere") -> list[float]:
         return [each[key] or WITHIN_SECONDS for each in runs]
@@ -197,7 +283,7 @@ def add_ratios(bench: Bench, ours: dict[str, list[Object]], baseline: dict[str, 
         return
     for what, key, how, target in SHARES if theirs else ():
         one, other = ((median if how == "median" else p95)(seconds(runs or [], key)) for runs in (killed, theirs))
-        ratio(f"{what} after a loss of power, {how}, as a share of the defaults", one, other, target)
+        ratio(f"{what} {TABLE['killed'][0]}, {how}, as a share of the defaults", one, other, target)
     losses = killed + ours.get("follower", []) + ours.get("leader", [])
     both, none = ([each for each in losses if each["leads"] == roles] for roles in (2, 0))
     if both and none:
@@ -217,13 +303,13 @@ def timelines(title: str, found: dict[str, list[Object]]) -> dict[str, dict[str,
             if (times := [each["events"][event] for each in of if event in each["events"]])
         }
         for name, of in found.items()
-        if name != "crowd"
+        if name != "crowd" and any(each["events"] for each in of)
     }
 
 
-def measure(kind: str, count: int, faults: list[str]) -> None:
-    """Run faults on the lab. Build the lab first if it is our own, or for the baseline."""
-    own = OWN_LAB.inventory == INVENTORY
+def measure(kind: str, found: Results, options: argparse.Namespace, end: float) -> None:
+    """Run faults on the lab, and leave time for the baseline. Build the lab if it is our own, or for the baseline."""
+    own, start = OWN_LAB.inventory == INVENTORY, time.monotonic()
     if own:
         os.environ.update(OWN_LAB.environment)
         OWN_LAB.create()
@@ -231,37 +317,56 @@ def measure(kind: str, count: int, faults: list[str]) -> None:
         recreate(INVENTORY)
     if kind == "baseline" or own:
         ansible("playbooks/site.yml", *(("-e", "ha_enabled=false") if kind == "baseline" else ()))
-    with Cluster(INVENTORY) as cluster, ExitStack() as undo:
-        for node in cluster.nodes.values():
-            cluster.lab.driver.delay_boot(node, FIRMWARE_SECONDS[kind])
-            undo.callback(cluster.lab.driver.delay_boot, node, 0)
+    with Cluster(INVENTORY) as cluster:
         cluster.install_witness()
         if kind == "baseline":
             install(cluster)
-        trials(cluster, kind, count, faults)
+        elif lacks(found, "baseline", options):
+            # The second lab takes as long to build.
+            now = time.monotonic()
+            end = now + OUR_SHARE * (end - now - (now - start))
+        trials(cluster, kind, found, options, end)
+    if own:
+        OWN_LAB("down", "--keep-snapshots")
+
+
+def lacks(found: Results, kind: str, options: argparse.Namespace) -> bool:
+    """Whether a kind of lab has runs to do."""
+    runs = found.get(kind, {})
+    faults = [name for name in FAULTS[kind] if name in options.faults and options.only in (None, kind)]
+    needed = [name for name in faults if (kind, name) != ("baseline", "power") or not runs.get(name)]
+    return next_fault(runs, needed, options.runs) is not None
+
+
+def report(found: Results) -> None:
+    """Print and save the figures, and draw the picture."""
+    bench, kinds = Bench("failover"), [kind for kind in TITLES if found.get(kind)]
+    for kind in reversed(kinds):
+        add(bench, kind, found[kind])
+    add_ratios(bench, found.get("ours", {}), found.get("baseline", {}))
+    bench.finish()
+    rows = {key: value for kind in kinds for key, value in timelines(TITLES[kind], found[kind]).items()}
+    (OUTPUT / "failover.svg").write_text(svg("From the fault until the guest answers, medians in seconds", rows))
 
 
 def main() -> None:
     """Run the benchmark."""
-    top = argparse.ArgumentParser(description=(__doc__ or "").partition("\n")[0])
-    top.add_argument("--runs", type=int, default=20, help="number of runs; 0 only shows the last results")
-    top.add_argument("--only", choices=TITLES, help="run only one kind; show the last results of the other")
-    chosen = os.environ.get("ONLY", "").split() or FAULTS["ours"]
-    top.add_argument("--faults", nargs="+", choices=FAULTS["ours"], default=chosen, help="run only these")
+    top, given = argparse.ArgumentParser(description=(__doc__ or "").partition("\n")[0]), os.environ.get
+    top.add_argument("--runs", type=int, default=given("RUNS") or 20, help="runs in all; 0 only shows the saved ones")
+    top.add_argument("--minutes", type=float, default=given("MINUTES") or math.inf, help="stop after about this time")
+    top.add_argument("--only", choices=TITLES, default=given("KIND") or None, help="run only this kind of lab")
+    top.add_argument("--faults", nargs="+", default=given("ONLY", "").split() or list(TABLE), help="run only these")
     options = top.parse_args()
     if unknown := set(options.faults) - set(FAULTS["ours"]):
-        top.error(f"ONLY has {', '.join(sorted(unknown))}; choose from {', '.join(FAULTS['ours'])}")
-    for kind in TITLES:
-        if options.runs and options.only in (None, kind):
-            measure(kind, options.runs, options.faults)
-    found = {kind: json.loads(kept(kind).read_text()) for kind in TITLES if kept(kind).exists()}
-    bench = Bench("failover")
-    for kind in reversed(found):
-        add(bench, kind, found[kind])
-    add_ratios(bench, found.get("ours", {}), found.get("baseline", {}))
-    bench.finish()
-    rows = {key: value for kind in found for key, value in timelines(TITLES[kind], found[kind]).items()}
-    (OUTPUT / "failover.svg").write_text(svg("From the fault until the guest answers, medians in seconds", rows))
+        top.error(f"there is no fault {', '.join(sorted(unknown))}; choose from {', '.join(FAULTS['ours'])}")
+    end = time.monotonic() + 60 * options.minutes
+    found: Results = json.loads(kept("runs").read_text()) if kept("runs").exists() else {}
+    try:
+        for kind in TITLES:
+            if lacks(found, kind, options):
+                measure(kind, found, options, end)
+    finally:
+        report(found)
 
 
 if __name__ == "__main__":

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 
 import changelog
+import failover_table
 import results_page
 import yaml
 
@@ -303,6 +304,7 @@ def files() -> dict[Path, str]:
         ROOT / "docs/variables.md": variables_page(),
         ROOT / "docs/handbook/playbooks.md": verbs_page(),
         ROOT / "docs/results.md": f"{MADE}\n{results_page.page()}",
+        failover_table.README: failover_table.page(),
         ROOT / "CHANGELOG.md": f"{MADE}\n{changelog.page()}",
         ROOT / "meta/runtime.yml": runtime(),
         AT_ONCE: pairs_page(),

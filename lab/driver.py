@@ -204,6 +204,13 @@ class Driver(ABC):
         """Delay the answers of a node's BMC after it has switched the node off or on."""
         (self.directory(node) / power.DELAY).write_text(str(seconds))
 
+    def slow_down_bmc(self, node: Node, seconds: float) -> None:
+        """Let a node's BMC take so long for each request about the power, before it acts or answers."""
+        # In one step, because the BMC may be reading it.
+        new = self.directory(node) / f"{power.LATENCY}.new"
+        new.write_text(str(seconds))
+        new.replace(self.directory(node) / power.LATENCY)
+
     def delay_boot(self, node: Node, seconds: float) -> None:
         """Let a node that is switched on wait before it boots, as a server does while its firmware tests it."""
         (self.directory(node) / power.FIRMWARE).write_text(str(seconds))

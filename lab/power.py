@@ -21,6 +21,11 @@ from pathlib import Path
 DELAY = "bmc-delay"
 # The same with the seconds that its firmware takes before it boots.
 FIRMWARE = "firmware-delay"
+# The same with the seconds that its BMC needs for each request, and the file with the last one that it has answered.
+LATENCY = "bmc-latency"
+ANSWERED = "bmc-answered"
+# A request that follows the same one within so many seconds is a repetition by a client that was waiting.
+REPEAT_SECONDS = 0.5
 
 
 def running(cgroup: Path) -> bool:
@@ -108,9 +113,21 @@ def switch(directory: Path, cgroup: Path, on: bool) -> None:
         time.sleep(float(delay.read_text()))
 
 
+def ponder(directory: Path, request: str) -> None:
+    """Take as long as a slow BMC. Clients repeat their request meanwhile, and a real BMC answers that only once."""
+    latency, answered = directory / LATENCY, directory / ANSWERED
+    if not (seconds := float(latency.read_text()) if latency.exists() else 0):
+        return
+    just_now = answered.exists() and time.time() - answered.stat().st_mtime < REPEAT_SECONDS
+    if not (just_now and answered.read_text() == request):
+        time.sleep(seconds)
+    answered.write_text(request)
+
+
 def chassis(directory: Path, *request: str) -> None:
     """Run a command of the BMC."""
     cgroup = _cgroup(directory)
+    ponder(directory, " ".join(request))
     if request == ("get", "power"):
         print(f"power:{int(running(cgroup))}")
     elif request[:2] == ("set", "power"):

@@ -21,3 +21,5 @@ bugfixes:
     kind as a reserved one. Serial numbers are now compared, and a device with a mounted disk stays. ``site.yml`` updates existing reservations.
   - pci_device - Devices with reserved memory (RMRR), and groups with a bridge whose driver blocks VFIO, are refused before the node loses them.
   - preflight - A node whose firmware has the IOMMU switched off is refused, and no longer rebooted for ``intel_iommu=on`` in vain.
+minor_changes:
+  - The README shows the failover after each of three faults. Its earlier figure only held for a server that goes off while its BMC keeps its power.

@@ -18,7 +18,7 @@ from tests.lab.harness.cluster import OFF_SECONDS, SSH_SECONDS, Cluster
 
 FLAP_SECONDS, FLAPS = 5.0, 60
 ON_SECONDS = 120.0
-# Longer than the VMs wait for an IPMI BMC, shorter than its own timeout.
+# Shorter than a BMC's own timeout.
 SLOW_SECONDS = 15.0
 ASKED_SECONDS = 90.0
 ELECTED_SECONDS = 120.0

@@ -132,7 +132,7 @@ SCENARIOS = (
         Guests.MOVE,
         heal=((injection.wait_on, "busy"),),
         # The node has 10 s to return. A fence that waited for the BMC would end 15 s after that.
-        within=24,
+        within=20,
         before=((injection.slow_bmc, "busy"),),
     ),
     Scenario(

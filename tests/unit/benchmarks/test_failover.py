@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 import json
+from types import SimpleNamespace
 from xml.etree import ElementTree
 
+import failover
+import failover_table
 import pytest
 from _bench import Bench
 from _defaults import corosync_conf, resources
 from _timeline import EVENTS, svg
-from failover import add, add_ratios, journal, p95
+from failover import add_ratios, journal, p95
 from results_page import HEADLINES
 
 
@@ -37,16 +40,54 @@ def test_a_gain_is_a_figure_with_a_lower_bound() -> None:
     assert (bench.figures[-1]["value"], bench.figures[-1]["target"]) == (4.5, "at least 8")
 
 
-def test_the_figures_are_those_that_the_page_of_results_awaits() -> None:
-    bench = Bench("failover")
-    for kind, seconds in (("baseline", 30.0), ("ours", 6.0)):
-        runs = [{"elsewhere": seconds, "stall": seconds, "wrong": []}]
-        add(bench, kind, {"killed": runs, "cut": runs, "pause_deaf": runs})
-    suites = ("bench-failover", "bench-power-loss")
-    awaited = {(one.metric, one.target, 5.0) for one in HEADLINES if one.suite in suites and one.target}
-    assert awaited
-    assert awaited <= {(one["metric"], one["target"], one.get("factor")) for one in bench.figures}
-    assert [one for one in bench.figures if "defaults" in one["metric"] and one["target"]] == []
+def test_the_figures_fill_the_table_of_the_readme_and_the_page_of_results(tmp_path, monkeypatch) -> None:
+    def runs(*seconds):
+        return [{"elsewhere": one, "stall": 2.0, "wrong": [], "commit": "abc", "events": {}} for one in seconds]
+
+    ours = dict.fromkeys(failover.TABLE, runs(11.0, 12.0))
+    baseline = {"killed": runs(30.0), "cut": runs(40.0), "power": runs(None)}
+    for module in ("failover", "_bench"):
+        monkeypatch.setattr(f"{module}.OUTPUT", tmp_path)
+    monkeypatch.setattr("_bench.ROOT", tmp_path)
+    monkeypatch.setenv("CAIRN_FIGURES", str(tmp_path / "figures"))
+    failover.report({"ours": ours | {"killed": [one | {"leads": 1} for one in runs(4.0)]}, "baseline": baseline})
+    figures = {one["metric"]: one for one in map(json.loads, (tmp_path / "figures").read_text().splitlines())}
+    assert failover_table.section(figures).splitlines()[2:5] == [
+        f"| {fault} | {cells} | 2 s ({count}) | 2 s (1 run) |"
+        for fault, cells, count in zip(
+            failover_table.FAULTS,
+            (
+                "4 s (1 run) | not measured | 30 s (1 run)",
+                "12 s (2 runs) | 12 s (2 runs) | not within 60 s (1 run)",
+                "12 s (2 runs) | 12 s (2 runs) | 40 s (1 run)",
+            ),
+            ("1 run", "2 runs", "2 runs"),
+            strict=True,
+        )
+    ]
+    assert len(failover_table.SECTION.findall(failover_table.README.read_text())) == 1
+    assert {one.metric for one in HEADLINES if one.suite == "bench-failover"} <= figures.keys()
+    assert [
+        metric for metric, one in figures.items() if metric.endswith(failover.WITH_DEFAULTS) and one["target"]
+    ] == []
+
+
+def test_the_faults_take_turns_until_the_time_is_over_and_a_further_call_adds_to_them(tmp_path, monkeypatch) -> None:
+    played = []
+    monkeypatch.setattr(failover, "OUTPUT", tmp_path)
+    monkeypatch.setattr(failover, "time", SimpleNamespace(monotonic=lambda: 50 * len(played)))
+    monkeypatch.setattr(failover, "scenario", lambda _cluster, _kind, name: name)
+    monkeypatch.setattr(failover, "run", lambda _cluster, name: played.append(name) or {})
+    monkeypatch.setattr(failover, "in_vain", lambda _cluster: played.append("in vain") or {})
+    options = SimpleNamespace(faults=["killed", "power", "cut"], runs=2, only=None)
+    failover.trials(SimpleNamespace(nodes=[]), "ours", {}, options, 220)
+    assert played == ["killed", "power", "cut", "killed"]
+    found = json.loads((tmp_path / "failover-runs.json").read_text())
+    assert failover.lacks(found, "ours", options)
+    for kind in failover.TITLES:
+        failover.trials(SimpleNamespace(nodes=[]), kind, found, options, 1000)
+        assert not failover.lacks(found, kind, options)
+    assert played[4:] == ["power", "cut", "killed", "cut", "killed", "cut", "in vain"]
 
 
 def test_the_ratios_compare_the_right_runs() -> None:

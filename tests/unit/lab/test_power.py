@@ -52,6 +52,17 @@ def test_a_slow_bmc_switches_at_once_and_answers_late(node: Path) -> None:
     assert time.monotonic() - begin < 0.2, "the node is off already, so the BMC answers at once"
 
 
+def test_a_bmc_may_take_time_for_each_request_but_not_for_its_repetition(node: Path, monkeypatch) -> None:
+    slept: list[float] = []
+    monkeypatch.setattr(power.time, "sleep", slept.append)
+    monkeypatch.setattr(power, "REPEAT_SECONDS", 60)
+    (node / power.LATENCY).write_text("3")
+    run_processes(node, True)
+    for request in (("get", "power"), ("get", "power"), ("set", "power", "0")):
+        power.chassis(node, *request)
+    assert slept == [3, 3]
+
+
 @pytest.mark.parametrize("request_", [("set", "power", "0"), ("set", "reset", "1")])
 def test_what_is_off_stays_off(node: Path, request_: tuple[str, ...]) -> None:
     run_processes(node, False)
