@@ -17,13 +17,17 @@ options:
   _terms:
     description:
       - The names of the options, out of V(packages), V(release_packages), V(repositories), V(osd_devices),
-        V(osd_db_devices), V(pool_devices), V(mirror), V(bmc) and V(bmc_fingerprint).
+        V(osd_db_devices), V(pool_devices), V(mirror), V(bmc) and V(bmc_login).
     type: list
     elements: str
     required: true
   host:
     description: The node that is asked. By default, it is that of the task.
     type: str
+  accepted:
+    description: Fingerprints of new certificates that V(bmc_login) may use in place of the pinned ones.
+    type: str
+    version_added: 2.0.0
   leaving:
     description: Nodes that are being removed. Nobody tests their BMCs.
     type: list
@@ -85,20 +89,19 @@ class LookupModule(LookupBase):
             "pool_devices": lambda: node_options.pool_devices(reader(node)),
             "mirror": lambda: node_options.mirror(reader(node)),
             "bmc": lambda: node_options.bmc(node, ring(), reader),
-            "bmc_fingerprint": lambda: self.fingerprint(variables, node_options.bmc(node, ring(), reader) or {}),
+            "bmc_login": lambda: self.login(variables, options["bmc"](), str(kwargs.get("accepted") or "")),
         }
         if unknown := [name for name in terms if name not in options]:
             raise AnsibleLookupError(f"{unknown[0]} is not an option of this lookup; choose from {', '.join(options)}.")
         return [options[name]() for name in terms]
 
-    def fingerprint(self, variables: Any, bmc: dict[str, Any]) -> str:
-        """Return the certificate that this node may log in to, after all nodes have reported their pins."""
+    def login(self, variables: Any, bmc: dict[str, Any], accepted: str) -> dict[str, Any]:
+        """Return a BMC with the certificate that gets its password, after all nodes have reported their pins."""
         hosts = [HostVariables(variables["hostvars"], name).written for name in variables["groups"]["nodes"]]
         answers = [*(one.get("_preflight_node") for one in hosts), *variables["_preflight_others"].get("results", [])]
         devices = bmc_pins.redfish_devices(one["node"]["ha"] for one in answers if one and "node" in one)
         shown = variables["_preflight_node"]["node"]["ha"]["bmc"]["certificate"]
-        accepted = str(self._templar.template(variables.get("bmc_fingerprint")) or "")
-        return bmc_pins.trusted(shown, bmc_pins.pins(bmc["name"], bmc, devices), accepted)
+        return bmc | {"fingerprint": bmc_pins.trusted(shown, bmc_pins.pins(bmc["name"], bmc, devices), accepted)}
 
     def is_monitored(self, variables: Any) -> bool:
         """Return what the role cairn has as cairn_monitored."""

@@ -199,14 +199,13 @@ def test_a_suite_that_has_passed_has_its_headline_figure(headline):
         assert headline.metric in results_page.figures_of(record)
 
 
-def test_the_readme_repeats_headline_figures():
-    def rows(page, heading):
-        section = page.read_text().partition(f"## {heading}\n")[2].partition("\n## ")[0]
-        return [line.split("|")[2:-1] for line in section.splitlines() if line.startswith("| ")][1:]
-
-    repeated = {cell for row in rows(ROOT / "README.md", "When a server fails") for cell in row}
+def test_the_readme_repeats_recorded_figures():
+    section = (ROOT / "README.md").read_text().partition("## When a server fails\n")[2].partition("\n## ")[0]
+    repeated = set(re.findall(r"([\d.]+ s) \(\d+ runs?\)", section))
+    files = (results.KEPT / f"{suite}.json" for suite in ("bench-failover", "bench-power-loss", "test-outages"))
+    figures = [one for path in files if path.exists() for one in results.read(path)["figures"]]
     assert repeated
-    assert repeated <= {row[0] for row in rows(PAGE, "Headline figures")}
+    assert repeated <= set(map(results_page.shown, figures))
 
 
 def test_only_the_results_name_a_commit():

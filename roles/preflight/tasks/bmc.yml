@@ -3,9 +3,7 @@
 - name: Log in to the BMCs with Redfish
   cairn.hci.node_info:
     only_bmc: true
-    bmc: >-
-      {{ lookup('cairn.hci.node_option', 'bmc', leaving=_preflight_leaving | default([]))
-         | combine({'fingerprint': lookup('cairn.hci.node_option', 'bmc_fingerprint', leaving=_preflight_leaving | default([]))}) }}
+    bmc: "{{ lookup('cairn.hci.node_option', 'bmc_login', leaving=_preflight_leaving | default([]), accepted=bmc_fingerprint | default('')) }}"
   vars:
     ansible_pipelining: true
   when: _preflight_node.node.ha.bmc.certificate is defined
