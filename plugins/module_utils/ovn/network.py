@@ -29,12 +29,12 @@ NOTHING: Object = {"networks": {}, "routers": {}, "groups": {}, "balancers": {},
 def undeclared_ports(plan: Object, there: dict[str, Object]) -> list[Object]:
     """The ports of VMs that exist without being in the inventory, with all that nobody else has got meanwhile.
 
-    Raise ResourceError if their networks are to be removed.
+    Raise ResourceError if their networks or security groups are to be removed.
     """
-    found, lost = [], set()
+    found, lost, opened = [], set(), set()
     taken = {port[key] for port in plan["ports"] for key in ("mac", "floating")}
     names = {group_name(group): group for group in plan["groups"]}
-    groups = [(names.get(row["name"]), row["ports"]) for key, row in there.items() if key.startswith("Port_Group ")]
+    groups = [(row["name"], row["ports"]) for key, row in there.items() if key.startswith("Port_Group ")]
     for key, row in there.items():
         known = row.get("external_ids", {})
         if not key.startswith("Logical_Switch_Port ") or known.get("vm") not in plan["undeclared"]:
@@ -45,6 +45,8 @@ def undeclared_ports(plan: Object, there: dict[str, Object]) -> list[Object]:
         if known["network"] not in plan["networks"]:
             lost.add(f"{known['network']} ({known['vm']})")
         else:
+            own = [group for group, ports in groups if row["name"] in ports]
+            opened |= {f"{group} ({known['vm']})" for group in own if group not in names}
             floating = floating_address(plan["networks"][known["network"]]["router"], addresses, there)
             found.append(
                 {
@@ -53,14 +55,18 @@ def undeclared_ports(plan: Object, there: dict[str, Object]) -> list[Object]:
                     "network": known["network"],
                     "address": None,
                     "floating": None if floating in taken else floating,
-                    "groups": [group for group, ports in groups if group and row["name"] in ports],
+                    "groups": [names[group] for group in own if group in names],
                 }
             )
-    if lost:
-        raise ResourceError(
-            f"network_isolated lacks networks that VMs outside the inventory use: {', '.join(sorted(lost))}; declare "
-            "them again, or remove the VMs first."
-        )
+    for variable, kind, missing in (
+        ("network_isolated", "networks", lost),
+        ("network_security_groups", "groups", opened),
+    ):
+        if missing:
+            raise ResourceError(
+                f"{variable} lacks {kind} that VMs outside the inventory use: {', '.join(sorted(missing))}; declare "
+                "them again, or remove the VMs first."
+            )
     return found
 
 

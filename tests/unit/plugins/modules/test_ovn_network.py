@@ -120,6 +120,17 @@ def test_a_vm_that_is_no_longer_declared_keeps_its_network(configure: Configure)
     assert configure(ports=PLAN["ports"][1:])["changed"]
 
 
+def test_a_group_stays_while_an_undeclared_vm_has_it(configure: Configure, run_module: Any) -> None:
+    configure()
+    before = rows()
+    rest = {"groups": {}, "ports": [port | {"groups": []} for port in PLAN["ports"][1:]], "undeclared": ["web1"]}
+    assert (
+        "lacks groups that VMs outside the inventory use: web (web1)"
+        in run_module("ovn_network", plan=PLAN | rest)["msg"]
+    )
+    assert rows() == before
+
+
 def test_a_network_stays_while_an_undeclared_vm_uses_it(configure: Configure, run_module: Any) -> None:
     configure()
     before = rows()
