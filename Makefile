@@ -23,7 +23,7 @@ UNIT_TESTS = $(PYTEST) --numprocesses=$$(($$(nproc) + 1)) --maxprocesses=8 --dis
 PART := python docs/results.py part
 LAB_TESTS = pytest -vv --durations=0 --durations-min=5 --junitxml=build/results/$(or $(SUITE),$@)/$@.xml
 SUITES := $(addprefix test-,evening outages migrations partial random field selftest edits operations reinstall interrupted joining removal disks \
-  backup mirror networks evpn manager day brought adoption ceph-ansible bootstrap resumed installer fourth release night services rooms second-year pools mirrored)
+  access backup mirror networks evpn manager day brought adoption ceph-ansible bootstrap resumed installer fourth release night services rooms second-year pools mirrored)
 # Ansible without the work that each run would repeat.
 QUICK := env PATH="$(CURDIR)/build/quick:$$PATH"
 MOLECULE := $(QUICK) $(LIMITED) molecule
@@ -39,7 +39,7 @@ SIMULATED := PYTHONPATH=manager:collections:. python -m tests.unit.manager.demo
 PORT := 8000
 VCENTER := build/vcenter/vcenter
 SUITES += test-vmware test-xcp test-relocation
-APART := backup balance boot clusters failover growth manager move networks nfs planning repository restore scheduler storage vmware
+APART := backup balance boot clusters failover firewall growth manager move networks nfs planning repository restore scheduler storage vmware
 INSTALLER_KEYS ?= $(wildcard ~/.ssh/id_*.pub)
 OURS := $(wildcard benchmarks docs installer lab manager tests/changed.py)
 export VIRTUAL_ENV := $(CURDIR)/$(VENV)
@@ -287,6 +287,7 @@ test-mirrored: venv ## test mirrored pools and a cluster without Ceph, on User M
 test-mirror: venv ## test a second cluster
 test-relocation: venv $(CONSOLE)/.stamp ## test VMs that move to another cluster, also in a browser
 test-networks: venv ## test isolated networks, security groups and names, and what guests notice of faults
+test-access: venv ## test the firewall, guests that pose as nodes, access that is taken away, syslog, and jobs of AWX
 test-evpn: venv ## test an overlay that extends to a switch
 test-manager: venv console test-api ## test the console in a browser, its API, and a manager that is killed
 test-day: venv $(CONSOLE)/.stamp ## do the 33 tasks of a working day in the console, and count clicks and seconds
@@ -391,6 +392,8 @@ bench-vmware: $(VCENTER) ## measure the copy from a simulated vCenter against cu
 bench-move: ## measure live moves of a disk; needs the lab of test-pools
 
 bench-networks: ## measure 50 isolated networks; needs the lab of test-networks
+
+bench-firewall: ## measure what the firewall costs guests; needs the lab of test-access
 
 bench-nfs: ## measure how long NFS is away after the loss of its node
 

@@ -24,6 +24,8 @@ ROOT = Path(__file__).resolve().parent.parent
 MADE = "<!-- Made by `make docs`; edit the source, not this page. -->\n"
 AT_ONCE = ROOT / "docs/handbook/maintenance/lock.md"
 PAIRS = "<!-- `make docs` writes this table from plugins/module_utils/operations/pairs.py. -->\n"
+PORTS_PAGE = ROOT / "docs/handbook/setup/firewalls.md"
+PORTS = "<!-- `make docs` writes this table from plugins/plugin_utils/cluster/ports.py. -->\n"
 KINDS_PAGE = ROOT / "docs/handbook/setup/local-nas-san.md"
 CAPABILITIES = "<!-- `make docs` writes this table from plugins/module_utils/pools/capabilities.py. -->\n"
 # The rows of that table: a capability, and the words for a kind with it and without it.
@@ -280,6 +282,17 @@ def kinds_page() -> str:
     return with_table(KINDS_PAGE, CAPABILITIES, lines)
 
 
+def ports_page() -> str:
+    """The page on the firewall, with the table of our ports."""
+    known = runpy.run_path(str(ROOT / "plugins/plugin_utils/cluster/ports.py"))
+    lines = [["on", "what", "port", "who reaches it", "key"], ["---"] * 5]
+    for place, table in (("nodes", "ON_NODES"), ("manager", "ON_MANAGER")):
+        for port in known[table]:
+            numbers = f"{' and '.join(port.protocols).upper()} {', '.join(port.numbers).replace('-', ' to ')}"
+            lines.append([place, port.what, numbers, port.who, port.key and f"`{port.key}`"])
+    return with_table(PORTS_PAGE, PORTS, lines)
+
+
 def with_table(page: Path, mark: str, lines: list[list[str]]) -> str:
     """A page with a table between its two marks."""
     before, _old, after = page.read_text().split(mark)
@@ -309,6 +322,7 @@ def files() -> dict[Path, str]:
         ROOT / "meta/runtime.yml": runtime(),
         AT_ONCE: pairs_page(),
         KINDS_PAGE: kinds_page(),
+        PORTS_PAGE: ports_page(),
     }
     for name, spec in roles().items():
         made |= {ROOT / "roles" / name / "README.md": role_page(name, spec)}

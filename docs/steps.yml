@@ -18,6 +18,7 @@ module:
   - etcd_authority
   - etcd_certificate
   - etcd_member
+  - firewall
   - first_login
   - health_info
   - installation

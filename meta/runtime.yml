@@ -51,6 +51,7 @@ action_groups:
     - etcd_authority
     - etcd_certificate
     - etcd_member
+    - firewall
     - first_login
     - ha_info
     - health_info

@@ -18,6 +18,8 @@ minutes:
   units: 10
   vcenter: 5
   test: 26
+  test-access: 45
+  test-access:firewall: 25
   test-adoption: 10
   test-api: 10
   test-backup: 60
@@ -179,6 +181,7 @@ first:
   - {what: its inventory, run: [test-fourth], paths: [tests/lab/inventories/fourth.yml]}
   - {what: its inventory, run: [test-installer], paths: [tests/lab/inventories/installer.yml]}
   - {what: its inventory, run: [test-manager], paths: [tests/lab/inventories/manager.yml]}
+  - {what: its inventory, run: [test-access], paths: [tests/lab/inventories/access.yml]}
   - {what: its inventory, run: [test-evpn], paths: [tests/lab/inventories/evpn.yml]}
   - {what: its inventory, run: [test-networks], paths: [tests/lab/inventories/networks.yml]}
   - {what: its inventory, run: [test-night], paths: [tests/lab/inventories/night.yml]}
@@ -267,6 +270,9 @@ first:
     run: [test-brought]
     paths: ["plugins/module_utils/network/{carry,former,handover,hooks,ifupdown,keepalived,takeover}.py", plugins/plugin_utils/runs/ansible_settings.py]
   - {what: changes of a running network, run: ["test-field:network"], paths: ["playbooks/{rolling,steps}/network.yml"]}
+  - what: the firewall
+    run: ["test-access:firewall"]
+    paths: ["plugins/*/*/{firewall,firewall_rules,reserved,ports}.py", "plugins/*/firewall.py", "roles/network/*/{*firewall,keeper,cairn-protection}.*"]
   - what: rules that stay loaded
     run: ["test-networks:rules"]
     paths: ["plugins/module_utils/{agent,network}/protection.py", plugins/module_utils/agent/ruleset.py, "roles/libvirt/*/*protection*"]

@@ -180,6 +180,12 @@
     tasks_from: erase
   when: ansible_facts.cairn_node.etcd.fsid is not none or ansible_facts.cairn_node.etcd.member is not none
 
+- name: Remove the firewall
+  ansible.builtin.include_role:
+    name: cairn.hci.network
+    tasks_from: remove_firewall
+    rolespec_validate: false
+
 - name: Remove the other nodes from /etc/hosts
   ansible.builtin.blockinfile:
     path: /etc/hosts

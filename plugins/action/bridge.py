@@ -5,75 +5,21 @@
 
 from __future__ import annotations
 
-import time
-import uuid
-
-from ansible.errors import AnsibleConnectionFailure
-from ansible.plugins.action import ActionBase
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.plugin_utils.actions.confirmed import ConfirmedAction
 from ansible_collections.cairn.hci.plugins.plugin_utils.actions.reported import reported_result
 
-MODULE = "cairn.hci.bridge"
-RETURN_SECONDS = 120  # to wait for the node after its rollback; a switch port with spanning tree alone takes 30 to 50
-PAUSE = 1.0
-# Detects a connection that the change has cut; TCP alone would take a quarter of an hour.
-KEEPALIVE = "-o ServerAliveInterval=3 -o ServerAliveCountMax=3"
 
-
-class ActionModule(ActionBase):
+class ActionModule(ConfirmedAction):
     """Run the module three times: to apply the change, to wait until it takes effect, and to confirm it."""
 
-    _supports_async = False
-    _supports_diff = True
+    module = "bridge"
+    # The first new connection may still predate the change; the one opened after `settle` does not.
+    phases = ("settle", "confirm")
 
-    def run(self, tmp: str | None = None, task_vars: Object | None = None) -> Object:
-        """Apply and confirm the change. If it cuts the node off, wait for the rollback and report the failure."""
-        super().run(tmp, task_vars)
-        if self._task.check_mode:
-            return reported_result(self._task, task_vars or {}) or self.phase("apply", None, task_vars)
-        token = uuid.uuid4().hex
-        self.end_dead_connections()
-        started = time.monotonic()
-        try:
-            applied = self.phase("apply", token, task_vars)
-        except AnsibleConnectionFailure:
-            applied = {"changed": True}
-        if applied.get("failed") or not applied.get("changed"):
-            return applied
-        deadline = started + int(self._task.args.get("rollback_timeout", 60)) + RETURN_SECONDS
-        # The first new connection may still predate the change; the one opened after `settle` does not.
-        outcome = self.insist("settle", token, deadline, task_vars)
-        if not outcome.get("failed"):
-            outcome = self.insist("confirm", token, deadline, task_vars)
-        return self.refused(applied, outcome) if outcome.get("failed") else self.kept(applied, outcome)
-
-    def end_dead_connections(self) -> None:
-        """Make ssh detect dead connections."""
-        if self._connection.transport == "ssh":
-            extra = self._connection.get_option("ssh_extra_args") or ""
-            self._connection.set_option("ssh_extra_args", f"{extra} {KEEPALIVE}")
-            self._connection.reset()
-
-    def phase(self, phase: str, token: str | None, task_vars: Object | None) -> Object:
-        """Run one phase of the module."""
-        args = self._task.args | {"phase": phase, "token": token}
-        result: Object = self._execute_module(module_name=MODULE, module_args=args, task_vars=task_vars)
-        return result
-
-    def insist(self, phase: str, token: str, deadline: float, task_vars: Object | None) -> Object:
-        """Run one phase over a new connection, and retry until the deadline."""
-        reason = ""
-        while time.monotonic() < deadline:
-            try:
-                self._connection.reset()
-                result = self.phase(phase, token, task_vars)
-                # Raw output without a result means that the connection was cut while the module ran; try again.
-                if "bridges" in result or "module_stdout" not in result:
-                    return result
-            except AnsibleConnectionFailure as error:
-                reason = str(error)
-            time.sleep(PAUSE)
-        return {"failed": True, "unreached": True, "msg": reason.strip()}
+    def perform(self, task_vars: Object) -> Object:
+        """In check mode, the node's report may show that nothing would change."""
+        return (self._task.check_mode and reported_result(self._task, task_vars)) or super().perform(task_vars)
 
     def kept(self, applied: Object, confirmed: Object) -> Object:
         """Return the result of a confirmed change."""
@@ -82,15 +28,7 @@ class ActionModule(ActionBase):
         told = {key: applied[key] for key in ("diff", "warnings") if key in applied}
         return confirmed | {"changed": True, "bridges": bridges, "diff": {}} | told
 
-    def refused(self, applied: Object, outcome: Object) -> Object:
-        """Return the error for a change that was not kept."""
+    def described(self, applied: Object) -> str:
+        """Return the fields that have changed, by link."""
         changes = applied.get("diff", {}).get("after", {})
-        what = "; ".join(f"{name}: {', '.join(fields)}" for name, fields in changes.items()) or "the whole change"
-        reason = str(outcome.get("msg", "unknown error")).rstrip(".")
-        if outcome.get("unreached"):
-            msg = (
-                f"The network change ({what}) was not confirmed. The node rolls it back, but is unreachable: {reason}."
-            )
-            return {"failed": True, "changed": True, "msg": msg}
-        msg = f"The network change ({what}) was rolled back to the previous configuration. Reason: {reason}."
-        return {"failed": True, "changed": False, "rolled_back": True, "msg": msg}
+        return "; ".join(f"{name}: {', '.join(fields)}" for name, fields in changes.items()) or "the whole change"

@@ -70,7 +70,7 @@ node:
   returned: with O(node)
   type: dict
 rules:
-  description: The state of the rules that protect VMs and tunnels, as M(cairn.hci.node_info) returns it.
+  description: The state of the rules that protect the node and its VMs, as M(cairn.hci.node_info) returns it.
   returned: with O(rules)
   type: dict
   version_added: 1.2.0

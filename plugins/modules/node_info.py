@@ -197,8 +197,8 @@ node:
     - C(uploads) is true if an interrupted run has left images behind. C(ovn_databases) is true if the server has the
       databases of the guest networks, and C(ovn_left) if it still has their files although it has left their clusters.
     - C(protected) contains the interfaces of VMs that have security groups on bridges.
-    - C(rules) says whether the kernel has the nftables rules that are installed for security groups and overlays
-      (C(protection)) and for the tunnels of isolated networks (C(ovn)). Each is V(loaded), V(missing) or V(altered).
+    - C(rules) says whether the kernel has the nftables rules that are installed for the firewall
+      (C(firewall)) and for security groups (C(protection)). Each is V(loaded), V(missing) or V(altered).
     - C(sysctl_unapplied) contains the collection's sysctl settings that have another value in the kernel.
     - C(ovn_switch) has the C(southbound) databases that Open vSwitch names, and the C(uplinks) that it links to OVN. It
       is null without isolated networks, or if Open vSwitch does not respond.

@@ -1,19 +1,29 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keep the rules that protect VMs or tunnels loaded, whoever removes or changes them: `PROGRAM protection|ovn`."""
+"""Keep our nftables rules loaded, whoever removes or changes them, and tell the firewall what only the node knows."""
 
 from __future__ import annotations
 
-import sys
+import json
+import os
+import threading
+import time
+import traceback
+from collections.abc import Callable
+from functools import partial
 
 from ansible_collections.cairn.hci.plugins.module_utils.agent import ruleset
 from ansible_collections.cairn.hci.plugins.module_utils.agent.systemd import notify
 from ansible_collections.cairn.hci.plugins.module_utils.basics import execute, say
+from ansible_collections.cairn.hci.plugins.module_utils.network import reserved
 from ansible_collections.cairn.hci.plugins.module_utils.network.protection import RULES, Rules
 
 # After so many loads, the program ends, and systemd starts it again.
 TRIES = 4
+# How long neighbors get to answer, and how often they are asked if no link changes.
+ANSWER_SECONDS = 1
+SURVEY_SECONDS = 300
 
 
 class Keeper:
@@ -23,12 +33,14 @@ class Keeper:
         """Begin with what the unit has just loaded."""
         self.rules, self.text = rules, rules.file.read_text(encoding="utf-8", errors="replace")
         self.digest = rules.digest(self.text)
+        self._additions = ""
+        self._lock = threading.Lock()
 
     def load(self) -> None:
         """Load the rules until they give tables that were seen before: others may change them before the listing."""
         seen = {self.digest}
         for _try in range(TRIES):
-            if execute("nft", "-f", "-", input=self.text).returncode:
+            if execute("nft", "-f", "-", input=self.text + self._additions).returncode:
                 break
             if (digest := self.rules.digest(self.text)) and digest in seen:
                 self.digest = digest
@@ -46,14 +58,61 @@ class Keeper:
 
     def look(self) -> None:
         """Load the rules if they differ. Never without need, because the tables then forget whom VMs have asked."""
-        if self.rules.digest(self.text) != self.digest:
-            self.load()
-            say(f"Another program has removed or changed the table {self.rules.table}. It is loaded again.")
+        with self._lock:
+            if self.rules.digest(self.text) != self.digest:
+                self.load()
+                say(f"Another program has removed or changed the table {self.rules.table}. It is loaded again.")
+
+    def add(self, commands: str) -> None:
+        """From now on, load these commands with the file."""
+        with self._lock:
+            if commands != self._additions:
+                self._additions = commands
+                self.load()
+
+
+def survey(firewall: Keeper, neighbors: reserved.Neighbors, due: threading.Event) -> None:
+    """Keep the addresses of the cluster's machines reserved. DNS may take long, so this has its own thread."""
+    while True:
+        due.clear()
+        neighbors.ask()
+        time.sleep(ANSWER_SECONDS)
+        firewall.add(neighbors.elements())
+        due.wait(SURVEY_SECONDS)
+
+
+def reserve(firewall: Keeper) -> list[Callable[[], None]]:
+    """Reserve what is known already, and return the jobs that follow the links. A new guest's tap is one."""
+    settings, due = json.loads(reserved.SETTINGS.read_bytes()), threading.Event()
+    neighbors = reserved.Neighbors(settings["hosts"])
+
+    def prepare() -> None:
+        reserved.prepare_taps(settings["own_macs"])
+        due.set()
+
+    prepare()
+    firewall.add(neighbors.elements())
+    return [partial(ruleset.watch_links, prepare), partial(survey, firewall, neighbors, due)]
+
+
+def vital(job: Callable[[], None]) -> None:
+    """End the program if a job ends, so that systemd starts all again."""
+    try:
+        job()
+    finally:
+        traceback.print_exc()
+        os._exit(1)
 
 
 def main() -> None:
     """Run forever."""
-    keeper = Keeper(RULES[sys.argv[1]])
-    keeper.load()
+    keepers = {name: Keeper(rules) for name, rules in RULES.items() if rules.file.exists()}
+    jobs: list[Callable[[], None]] = [partial(ruleset.watch, one.rules.table, one.look) for one in keepers.values()]
+    for keeper in keepers.values():
+        keeper.load()
+    if reserved.SETTINGS.exists():
+        jobs += reserve(keepers["firewall"])
+    for job in jobs:
+        threading.Thread(target=vital, args=(job,), daemon=True).start()
     notify("READY=1")
-    ruleset.watch(keeper.rules.table, keeper.look)
+    threading.Event().wait()

@@ -12,28 +12,39 @@ from collections.abc import Callable
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import attempt
 
-# From linux/netlink.h and linux/netfilter/nfnetlink.h.
+# From linux/netlink.h, linux/rtnetlink.h and linux/netfilter/nfnetlink.h.
 NETLINK_NETFILTER = 12
 NFNLGRP_NFTABLES = 7
+RTNLGRP_LINK = 1
 MESSAGE_BYTES = 65536
 
 
 def watch(table: str, look: Callable[[], None]) -> None:
     """Call `look` now, and whenever a table of this name may have changed. The kernel tells, so nothing is polled."""
-    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_NONBLOCK, NETLINK_NETFILTER) as kernel:
-        kernel.bind((0, 1 << (NFNLGRP_NFTABLES - 1)))
+    _follow(NETLINK_NETFILTER, NFNLGRP_NFTABLES, f"{table}\0".encode(), look)
+
+
+def watch_links(look: Callable[[], None]) -> None:
+    """Call `look` now, and whenever a link has come, gone or changed."""
+    _follow(socket.NETLINK_ROUTE, RTNLGRP_LINK, b"", look)
+
+
+def _follow(protocol: int, group: int, word: bytes, look: Callable[[], None]) -> None:
+    """Call `look` now, and after each message of the kernel that has a word."""
+    with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW | socket.SOCK_NONBLOCK, protocol) as kernel:
+        kernel.bind((0, 1 << (group - 1)))
         look()
         while select.select([kernel], [], []):
-            if _concern(kernel, table):
+            if _concern(kernel, word):
                 look()
 
 
-def _concern(kernel: socket.socket, table: str) -> bool:
-    """Read all messages that wait, and return whether one may be about a table. Each has its table's name."""
+def _concern(kernel: socket.socket, word: bytes) -> bool:
+    """Read all messages that wait, and return whether one may have had a word."""
     found = False
     while True:
         try:
-            found |= f"{table}\0".encode() in kernel.recv(MESSAGE_BYTES)
+            found |= word in kernel.recv(MESSAGE_BYTES)
         except BlockingIOError:
             return found
         except OSError as error:

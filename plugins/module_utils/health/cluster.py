@@ -17,7 +17,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.health.codes import CHEC
 from ansible_collections.cairn.hci.plugins.module_utils.health.etcd import etcd_problems
 from ansible_collections.cairn.hci.plugins.module_utils.health.vms import is_temporary, stray_problems, vm_problems
 from ansible_collections.cairn.hci.plugins.module_utils.health.work import work_problems
-from ansible_collections.cairn.hci.plugins.module_utils.network.protection import MISSING, RULES
+from ansible_collections.cairn.hci.plugins.module_utils.network.protection import MISSING
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves
 from ansible_collections.cairn.hci.plugins.module_utils.problem import NOTICE, Problem
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
@@ -59,7 +59,8 @@ def differences(
 
 def unprotected(plan: Object, states: Mapping[str, Mapping[str, str]], *, planned: bool) -> Iterator[Problem]:
     """What is wrong with the rules that each node has installed, and with `planned` those that it should have."""
-    wanted = {name: MISSING for name in RULES if planned and plan.get(name)}
+    needed = {"firewall": plan.get("firewall"), "protection": (plan.get("protection") or {}).get("members")}
+    wanted = {name: MISSING for name, why in needed.items() if planned and why}
     for node, own in states.items():
         yield from nodes.rule_problems(node, {**wanted, **own})
 

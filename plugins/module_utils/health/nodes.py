@@ -12,7 +12,7 @@ from collections.abc import Container, Iterable, Iterator, Mapping
 from datetime import datetime, timedelta
 
 from ansible_collections.cairn.hci.plugins.module_utils.health.codes import problem
-from ansible_collections.cairn.hci.plugins.module_utils.network.protection import LOADED, RULES
+from ansible_collections.cairn.hci.plugins.module_utils.network.protection import LOADED, UNIT
 from ansible_collections.cairn.hci.plugins.module_utils.node.causes import merged
 from ansible_collections.cairn.hci.plugins.module_utils.problem import ERROR, NOTICE, WARNING, Problem
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
@@ -22,7 +22,7 @@ LEAST_FREE = 5
 MAKE_ROOM = "free some space, see docs/handbook/recovery/full.md."
 # Days before its end from which a certificate is worth a notice.
 NOTICE_DAYS = 60
-PURPOSES = {"protection": "security groups and overlays", "ovn": "the tunnels of isolated networks"}
+PURPOSES = {"firewall": "its firewall", "protection": "security groups"}
 
 
 def check_space(facts: Object) -> Iterator[str]:
@@ -61,11 +61,11 @@ def evpn_problems(name: str, down: Iterable[str] | None, away: Container[str] = 
 
 
 def rule_problems(name: str, states: Mapping[str, str]) -> Iterator[Problem]:
-    """The rules that should protect a node's VMs and tunnels, but are missing or altered."""
+    """The rules that should protect a node and its VMs, but are missing or altered."""
     for rules, state in states.items():
         if state != LOADED:
             short = f"{name}: the nftables rules for {PURPOSES[rules]} are {state}"
-            text = f"{short}; run site.yml, and see 'journalctl -u {RULES[rules].unit}' there."
+            text = f"{short}; run site.yml, and see 'journalctl -u {UNIT}' there."
             yield problem("rules", text, name, short=f"{short}.")
 
 

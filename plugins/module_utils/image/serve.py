@@ -18,7 +18,8 @@ import socket
 import subprocess
 import sys
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
@@ -30,6 +31,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.image.qcow2 import CLUST
 from ansible_collections.cairn.hci.plugins.module_utils.image.source import qemu_img, whole_size
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
+# The firewall opens them to the nodes.
+PORTS = range(49232, 49360)
 SETTINGS, READY = "settings.json", "ready.json"
 # Seconds until QEMU has opened all disks.
 PATIENCE = 60
@@ -209,10 +212,18 @@ class DiskServer(ThreadingHTTPServer):
         self.disks = disks
 
 
+def _on_free_port(address: str, ports: Sequence[int], disks: dict[str, Qcow2]) -> DiskServer:
+    """Return a server on the first of these ports that is free."""
+    for port in ports[:-1]:
+        with suppress(OSError):
+            return DiskServer(address, port, disks)
+    return DiskServer(address, ports[-1], disks)
+
+
 def listening(folder: Path, settings: Object, views: dict[str, Qcow2]) -> DiskServer:
     """Return the server of these disks, and say that it is ready."""
     files = {f"/{settings['word']}/{name}": view for name, view in views.items()}
-    server = DiskServer(settings["address"], settings["port"], files)
+    server = _on_free_port(settings["address"], [settings["port"]] if settings["port"] else PORTS, files)
     # After a restart, the images still know this address.
     settings["port"] = server.server_address[1]
     write_atomically(folder / SETTINGS, json.dumps(settings).encode())

@@ -18,7 +18,7 @@ import os
 import re
 import shutil
 import time
-from collections.abc import Container, Iterator
+from collections.abc import Container, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -216,26 +216,20 @@ def replace_file(path: str, text: str | None) -> None:
     write_atomically(path, text.encode(errors="surrogateescape"), mode)
 
 
-def save(node: NodeNetwork, change: network_change.NetworkChange, token: str) -> None:
-    """Create the directory `pending`: copies of the files, the live state, and the script that restores both."""
+def save(paths: Iterable[str], token: str, live: list[str], lists: Mapping[str, list[str]]) -> None:
+    """Create the directory `pending`: copies of the files, the script that restores them and runs `live`, and lists."""
     draft = STATE / "draft"
     shutil.rmtree(draft, ignore_errors=True)
     draft.mkdir(mode=0o700, parents=True)
     saved: dict[str, str | None] = {}
-    for number, path in enumerate(sorted(change.files)):
+    for number, path in enumerate(sorted(paths)):
         exists = Path(path).is_file()
         saved[path] = f"{PENDING}/file.{number}" if exists else None
         if exists:
             shutil.copy2(path, draft / f"file.{number}")
-    links = sorted(change.links - change.created)
-    keys = [f"/proc/sys/net/ipv6/conf/{link}/{key}" for link in links for key in SYSCTLS]
-    sysctls = {key: Path(key).read_text(encoding="ascii").strip() for key in keys if Path(key).exists()}
-    state = rollback.Saved(str(STATE), saved, sysctls, is_active("systemd-networkd.service"))
-    script = rollback.restore_script(node, change, state)
-    batches = {"live": rollback.live_batch(node, change), "layer3": rollback.layer3_batch(node, change)}
-    for name, lines in (batches | {"expected": change.expected}).items():
+    for name, lines in lists.items():
         (draft / name).write_text("".join(f"{line}\n" for line in lines), encoding="utf-8")
-    (draft / "restore").write_text(script, encoding="utf-8")
+    (draft / "restore").write_text(rollback.restore_script(str(STATE), saved, live), encoding="utf-8")
     (draft / "token").write_text(token, encoding="ascii")
     os.sync()
     replace_file(str(BOOT_UNIT), BOOT_TEXT)
@@ -267,20 +261,33 @@ def dhcp_clients(links: set[str]) -> list[int]:
     return sorted(found)
 
 
-def begin(node: NodeNetwork, change: network_change.NetworkChange, token: str, timeout: int) -> None:
-    """Save the state, arm the timer, write the files and start the change in its own unit, without waiting for it."""
+def begin_files(
+    files: Mapping[str, str | None], token: str, timeout: int, live: list[str], lists: Mapping[str, list[str]]
+) -> None:
+    """Save the state, arm the timer, and write the files. The commands `live` undo the rest of the change."""
     with lock():
         if PENDING.exists():
-            raise ResourceError(f"{node.host}: another network change is waiting for confirmation; try again later.")
-        save(node, change, token)
+            raise ResourceError("Another network change is waiting for confirmation; try again later.")
+        save(files, token, live, lists)
         try:
             arm(timeout)
         except ResourceError:
             shutil.rmtree(PENDING, ignore_errors=True)
             BOOT_LINK.unlink(missing_ok=True)
             raise
-    for path, text in change.files.items():
+    for path, text in files.items():
         replace_file(path, text)
+
+
+def begin(node: NodeNetwork, change: network_change.NetworkChange, token: str, timeout: int) -> None:
+    """Begin a guarded change of links, and start it in its own unit, without waiting for it."""
+    links = sorted(change.links - change.created)
+    keys = [f"/proc/sys/net/ipv6/conf/{link}/{key}" for link in links for key in SYSCTLS]
+    sysctls = {key: Path(key).read_text(encoding="ascii").strip() for key in keys if Path(key).exists()}
+    state = rollback.Saved(str(STATE), sysctls, is_active("systemd-networkd.service"))
+    lists = {"live": rollback.live_batch(node, change), "layer3": rollback.layer3_batch(node, change)}
+    live = rollback.restore_live(node, change, state)
+    begin_files(change.files, token, timeout, live, lists | {"expected": change.expected})
     script = PENDING / "apply"
     script.write_text(network_change.apply_script(change, dhcp_clients(change.links), os.getpid()), encoding="utf-8")
     run("systemctl", "reset-failed", f"{APPLY}.service", expected=ANY)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The nftables rules that protect VMs and tunnels: whether the kernel has them as they were loaded.
+"""The nftables rules that protect the cluster and its VMs: whether the kernel has them as they were loaded.
 
 Private to the collection.
 """
@@ -17,7 +17,7 @@ from typing import NamedTuple
 from ansible_collections.cairn.hci.plugins.module_utils.basics import attempt
 
 FILES = Path("/etc/cairn")
-UNITS = Path("/etc/systemd/system")
+UNIT = "cairn-protection.service"
 # Has the digest of each file together with what the kernel has made of it, because nft can't compare the two.
 RECORDS = Path("/run/cairn/rules")
 # On Debian 12, nft reads all that a table has learned from packets, even if it doesn't print that.
@@ -26,11 +26,10 @@ LOADED, MISSING, ALTERED = "loaded", "missing", "altered"
 
 
 class Rules(NamedTuple):
-    """A file of rules, which has a table in some families, and the unit that keeps it loaded."""
+    """A file of rules, which has a table in some families."""
 
     name: str
     families: tuple[str, ...]
-    unit: str
 
     @property
     def file(self) -> Path:
@@ -53,20 +52,17 @@ class Rules(NamedTuple):
         return hashlib.sha256("".join((text, *tables)).encode()).hexdigest() if all(tables) else None
 
     def state(self) -> str:
-        """LOADED, MISSING or ALTERED. The units of 1.1 leave no record, so their tables only have to be there."""
+        """LOADED, MISSING or ALTERED."""
         text = record = ""
         with suppress(OSError):
             record = self.record.read_text(encoding="ascii")
             text = self.file.read_text(encoding="utf-8", errors="replace")
         if (digest := self.digest(text)) is None:
             return MISSING
-        return LOADED if record in ("", digest) else ALTERED
+        return LOADED if record == digest else ALTERED
 
 
-RULES = {
-    "protection": Rules("protection", ("bridge", "inet"), "cairn-protection.service"),
-    "ovn": Rules("ovn", ("inet",), "cairn-ovn-tunnels.service"),
-}
+RULES = {"firewall": Rules("firewall", ("inet", "bridge")), "protection": Rules("protection", ("bridge",))}
 
 
 def _list(*words: str) -> str:
@@ -83,5 +79,5 @@ def _table(family: str, name: str) -> str:
 
 
 def states() -> dict[str, str]:
-    """The state of the rules whose units this node has, by their names."""
-    return {name: rules.state() for name, rules in RULES.items() if (UNITS / rules.unit).exists()}
+    """The state of the rules whose files this node has, by their names."""
+    return {name: rules.state() for name, rules in RULES.items() if rules.file.exists()}

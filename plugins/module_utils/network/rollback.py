@@ -109,12 +109,10 @@ def restore_rules(node: NodeNetwork, change: NetworkChange) -> list[str]:
 class Saved:
     """What a rollback needs in addition to the links.
 
-    `files` maps each path to its copy (None: the file didn't exist), `sysctls` each path to its value; `networkd` is
-    whether it was running.
+    `sysctls` maps each path to its value; `networkd` is whether it was running.
     """
 
     directory: str
-    files: dict[str, str | None]
     sysctls: dict[str, str]
     networkd: bool
 
@@ -143,14 +141,14 @@ def restore_live(node: NodeNetwork, change: NetworkChange, saved: Saved) -> list
     ]
 
 
-def restore_script(node: NodeNetwork, change: NetworkChange, saved: Saved) -> str:
-    """The script that rolls the change back.
+def restore_script(directory: str, copies: dict[str, str | None], live: list[str]) -> str:
+    """The script that rolls a change back. `copies` has the copy of each file; None if the file didn't exist.
 
-    With the argument `boot`, it only restores the files, before the network comes up.
+    With the argument `boot`, it only restores the files, before the network comes up. Otherwise, it also runs `live`.
     """
-    directory, pending = saved.directory, f"{saved.directory}/pending"
+    pending = f"{directory}/pending"
     files = [
-        quote("cp", "-a", copy, path) if copy else quote("rm", "-f", path) for path, copy in sorted(saved.files.items())
+        quote("cp", "-a", copy, path) if copy else quote("rm", "-f", path) for path, copy in sorted(copies.items())
     ]
     return "\n".join(
         [
@@ -161,7 +159,7 @@ def restore_script(node: NodeNetwork, change: NetworkChange, saved: Saved) -> st
             f"test -d {pending} || exit 0",
             *files,
             'if [ "${1:-}" != boot ]; then',
-            *(f"  {line}" for line in restore_live(node, change, saved)),
+            *(f"  {line}" for line in live),
             "fi",
             f"rm -rf {directory}/rolled-back",
             f"mv {pending} {directory}/rolled-back",

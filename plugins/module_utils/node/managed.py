@@ -76,7 +76,6 @@ SERVICES = (
     "cairn-metrics.timer",
     "cairn-migrate.service",
     "cairn-mirrored.service",
-    "cairn-ovn-tunnels.service",
     "cairn-protection.service",
     "cairn-restore-fetch.timer",
     "cairn-restore-proof.timer",

@@ -44,7 +44,7 @@ def machine(watcher: Watcher, bell: threading.Event) -> None:
 
 
 def rules(watcher: Watcher, bell: threading.Event) -> None:
-    """Report whether the rules that protect VMs and tunnels are in effect, and EVPN. Listing them can take seconds."""
+    """Report whether the rules that protect the node and its VMs hold, and EVPN. Listing them can take seconds."""
     while True:
         watcher.say(rules=protection.states(), evpn_down=evpn.sessions_down())
         pause(bell, RULES_SECONDS)

@@ -165,6 +165,16 @@ def links_of(node: Machine, bridge: str) -> list[str]:
     return [bridge, *(link for port in ports for link in (port, *(bonds(node).get(port, {}).get("ports") or [])))]
 
 
+def shares_storage_network(node: Machine) -> bool:
+    """Whether a VM can be connected to a link with the node's Ceph traffic: a bridge, its port, or a VLAN on these."""
+    declared = node.get("network_bridges") or {}
+    bridges = {*declared, *(node.facts or {}).get("bridges", [])}
+    bridged = bridges | {port for bridge in declared.values() for port in (bridge or {}).get("ports") or []}
+    links = {network.get("interface") for network in ceph_networks(node).values()}
+    links |= {vlan.get("interface") for name, vlan in vlans(node).items() if vlan and name in links}
+    return not node.get("network_storage") or not bridged.isdisjoint(links)
+
+
 def existing_links(node: Machine, bridge: str) -> list[Object]:
     """The facts about those of `links_of` that exist already."""
     names = links_of(node, bridge)

@@ -54,6 +54,7 @@ CLUSTER_WIDE = (
     "network_bgp",
     "network_evpn",
     "network_dns",
+    "network_firewall",
     "network_one_by_one",
     "libvirt_guests",
     "ha_enabled",

@@ -219,16 +219,36 @@ class LeasePlan(TypedDict):
     waiting: list[str]  # the VMs that may get one once Ceph answers
 
 
-class ProtectionPlan(TypedDict):
-    """Security groups on bridges, and the protection of overlays, for nftables."""
+class GroupsPlan(TypedDict):
+    """Security groups on bridges, for nftables."""
 
     interfaces: list[Object]  # the protected ones, which the nodes report to the next run
     members: list[str]  # their MAC addresses
     addresses: list[str]  # matches for their IP addresses
     groups: dict[str, Object]  # by name, its `members` and `rules`
     bound: Object | None  # the sets for interfaces that can only use their own addresses
-    overlays: Object | None  # the `peers` that may send into the overlays with these `vnis`; `outside`, likewise
-    limited: NotRequired[Object | None]  # the interfaces that can't send everything, and their rules
+    limited: Object | None  # the interfaces that can't send everything, and their rules
+
+
+class ReservedPlan(TypedDict):
+    """What no guest may claim."""
+
+    hosts: list[str]  # the addresses or names of the nodes, BMCs, storage servers and the manager
+    networks: list[str]  # those of the nodes
+    own_macs: list[str]  # the interfaces of those hosts that are VMs
+
+
+class ProtectionPlan(GroupsPlan):
+    """The rules for the frames of guests on bridges."""
+
+    reserved: ReservedPlan  # the same for all guests
+
+
+class FirewallPlan(TypedDict):
+    """The services that not everybody may reach, as options of the module firewall."""
+
+    nodes: list[Object]  # on each node
+    manager: list[Object]  # on the manager
 
 
 class EvpnPlan(TypedDict):
@@ -358,5 +378,6 @@ class Plan(StorageParts, VmParts, IdentityParts):
     evpn: EvpnPlan | None  # None if no overlay uses it
     leases: LeasePlan | None  # None if no VM has or awaits an address from a pool
     unused_groups: list[str]  # the security groups that no VM has
-    protection: ProtectionPlan | None  # None if nothing on a bridge or overlay is protected
+    protection: ProtectionPlan  # what guests on bridges can send and receive
+    firewall: FirewallPlan  # who reaches our ports
     dns: DnsPlan | None  # None without network_dns

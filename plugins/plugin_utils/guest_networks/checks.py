@@ -33,7 +33,10 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.plan impo
     router_gateways,
     undeclared,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.protection import protected_interfaces
+from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.protection import (
+    check_undeclared,
+    protected_interfaces,
+)
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 
 VARIABLES = ("network_isolated", "network_routers", "network_security_groups", "network_balancers")
@@ -67,7 +70,7 @@ def check(inventory: Inventory, problems: Problems) -> None:
     balanced = {name for one in inventory.balancers.values() for name in one["vms"]}
     for vm in vms:
         problems.extend(vm.name, _check_way(vm, networks, outside, balanced))
-    problems.extend("", _check_sources(inventory, networks))
+    problems.extend("", (*_check_sources(inventory, networks), *check_undeclared(inventory, networks)))
     _check_balancers(inventory, ports, ranges, outside, problems)
 
 

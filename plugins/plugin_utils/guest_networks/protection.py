@@ -11,20 +11,21 @@ Private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 
+from ansible_collections.cairn.hci.plugins.module_utils.network.firewall_rules import matches, nft_set
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.addresses import same_host
+from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, answers, homes
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import ProtectionPlan
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import GroupsPlan
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import bgp
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import parse_groups
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import known_images
 
-FAMILIES = {4: "ip", 6: "ip6"}
 KEPT = ("vm", "mac", "tap", "network", "groups", "isolated", "floating")
 
 
@@ -69,18 +70,6 @@ def with_members_outside(groups: dict[str, list[Object]], nics: list[Object]) ->
         ]
         for name, rules in groups.items()
     }
-
-
-def nft_set(items: Iterable[object]) -> str:
-    """An nftables set."""
-    return f"{{ {', '.join(map(str, items))} }}"
-
-
-def matches(field: str, addresses: Iterable[ip.Address | ip.Network]) -> list[str]:
-    """nftables matches for the field `saddr` or `daddr`, one for each family."""
-    found = sorted(addresses, key=str)
-    chosen = {family: [one for one in found if one.version == version] for version, family in FAMILIES.items()}
-    return [f"{family} {field} {nft_set(those)}" for family, those in chosen.items() if those]
 
 
 def peers_of(rule: Object, nics: list[Object], field: str) -> list[str]:
@@ -134,38 +123,32 @@ def limits_of(nics: list[Object], groups: dict[str, list[Object]], sends: dict[s
     return {"members": [nic["mac"] for nic in limited], "groups": chains} if limited else None
 
 
-def plan(inventory: Inventory) -> ProtectionPlan | None:
-    """The plan; None if no VM on a bridge has a security group, and no overlay can be protected."""
-    overlays = protected_overlays(inventory)
+def check_undeclared(inventory: Inventory, networks: VmNetworks) -> Iterator[str]:
+    """Check that VMs outside the inventory keep their groups. Without them, they would be cut off, or wide open."""
+    users: dict[str, set[str]] = {}
+    for nic in undeclared_interfaces(inventory, networks):
+        for group in set(nic["groups"]) - inventory.security_groups.keys():
+            users.setdefault(group, set()).add(nic["vm"])
+    for group, vms in sorted(users.items()):
+        yield mistake(
+            "network_security_groups",
+            f"network_security_groups lacks {group}, which protects VMs outside the inventory: {some(sorted(vms))}; "
+            "declare it again, or first declare or remove these VMs.",
+        )
+
+
+def plan(inventory: Inventory) -> GroupsPlan:
+    """The plan."""
     if not inventory.security_groups:
-        return protection_of([], {}, overlays)
+        return protection_of([], {}, {})
     networks = VmNetworks(inventory)
-    nics, groups = protected_interfaces(inventory, networks), parse_groups(inventory, networks)
-    found = protection_of(nics, groups, overlays)
-    if found:
-        found["limited"] = limits_of(nics, groups, parse_groups(inventory, networks, "send"))
-    return found
+    groups, sends = parse_groups(inventory, networks), parse_groups(inventory, networks, "send")
+    return protection_of(protected_interfaces(inventory, networks), groups, sends)
 
 
-def protected_overlays(inventory: Inventory) -> Object | None:
-    """Who may send into which overlays. Without a storage network, nothing tells nodes from guests."""
-    storage, overlays = inventory.cluster("network_storage"), inventory.cluster("network_overlays")
-    if not storage or not overlays:
-        return None
-    (peers,) = matches("saddr", [ip.network(storage["cidr"], "network_storage.cidr")])
-    found: Object = {"peers": peers, "vnis": sorted(options["vni"] for options in overlays.values())}
-    if (shared := bgp.shared(inventory)) and (outside := matches("saddr", bgp.endpoints(inventory))):
-        found["outside"] = {"peers": outside[0], "vnis": sorted(options["vni"] for options in shared.values())}
-    return found
-
-
-def protection_of(
-    nics: list[Object], groups: dict[str, list[Object]], overlays: Object | None
-) -> ProtectionPlan | None:
+def protection_of(nics: list[Object], groups: dict[str, list[Object]], sends: dict[str, list[Object]]) -> GroupsPlan:
     """The plan for these interfaces. Those with `tap` can only use their own addresses."""
     members = [nic for nic in nics if not nic["isolated"]]
-    if not members and not overlays:
-        return None
     return {
         # The nodes keep these, and report them to the next run.
         "interfaces": [
@@ -179,7 +162,7 @@ def protection_of(
             if (macs := [nic["mac"] for nic in members if name in nic["groups"]])
         },
         "bound": own_addresses([nic for nic in members if nic["tap"]]),
-        "overlays": overlays,
+        "limited": limits_of(nics, groups, sends),
     }
 
 
@@ -190,7 +173,7 @@ def own_addresses(nics: list[Object]) -> Object | None:
         mac, octets = nic["mac"], bytes.fromhex(nic["mac"].replace(":", ""))
         # The second half of the IPv6 addresses that a VM derives from its MAC address (RFC 4291, appendix A).
         half = bytes([octets[0] ^ 2, *octets[1:3], 0xFF, 0xFE, *octets[3:]])
-        own = {version: [one for one in nic["addresses"] if one.version == version] for version in FAMILIES}
+        own = {version: [one for one in nic["addresses"] if one.version == version] for version in (4, 6)}
         found["names"].append(f'"{nic["tap"]}"')
         found["taps"].append(f'"{nic["tap"]}" . {mac}')
         found["derived"].append(f"{mac} . 0x{half.hex()}")

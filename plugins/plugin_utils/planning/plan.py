@@ -43,7 +43,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import pl
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import unused_groups
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha import plan as ha_plan
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.domains import domain_notes
-from ansible_collections.cairn.hci.plugins.plugin_utils.planning import adoption
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning import adoption, firewall, reserved
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning.room import Placement, room_for_pacemaker
 from ansible_collections.cairn.hci.plugins.plugin_utils.services import plan as services
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage import disks, kinds, settings
@@ -190,7 +190,11 @@ def build(
         "evpn": bgp.plan(inventory, store["fsid"], mons),
         "leases": inventory.leases,
         "unused_groups": unused_groups(inventory),
-        "protection": protection.plan(inventory),
+        "protection": {
+            **protection.plan(inventory),
+            "reserved": reserved.plan(inventory, nodes, store.get("external")),
+        },
+        "firewall": firewall.plan(inventory, nodes),
         "dns": dns.plan(inventory, nodes),
         **VmPlan(inventory, where.placed, among, where.holders, where.pairs).parts(),
         **identity.parts(inventory, among),

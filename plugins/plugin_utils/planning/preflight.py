@@ -47,6 +47,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory impo
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning import (
     adoption,
     controller,
+    firewall,
     inherited,
     pci,
     quotas,
@@ -210,6 +211,7 @@ def check(inventory: Inventory, options: Options, problems: Problems, fetch: Fet
     identity.check(inventory, problems)
     guest_networks.check(inventory, problems)
     services.check(inventory, problems, upgrading=options.upgrading)
+    firewall.check(inventory, problems)
     pci.complete_devices(inventory, problems)
     pci.check(inventory, problems)
     return plan(inventory, among, options, problems) if inventory.answered() else None

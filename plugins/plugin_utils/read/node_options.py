@@ -42,7 +42,6 @@ def packages(read: Read, *, monitored: bool, ceph: bool = True) -> list[str]:
         (ha, base["base_ha_packages"]),
         (repository, base["base_backup_packages"]),
         ((repository or "").startswith("nfs:"), ["nfs-common"]),
-        (read("network_security_groups") or read("network_overlays"), ["nftables"]),
         *((True, base["base_pool_packages"].get(pool.get("kind"), [])) for pool in pools),
         (any(pool.get("iscsi") for pool in pools), ["open-iscsi"]),
         (read("network_dns"), ["knot"]),

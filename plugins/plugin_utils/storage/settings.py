@@ -15,10 +15,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.report import optio
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import (
-    ceph_networks,
     cluster_interface,
+    shares_storage_network,
     storage_interface,
-    vlans,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
     Inventory,
@@ -39,19 +38,9 @@ _NAME = re.compile(r"[\w./:@ -]+", re.ASCII)
 ENCRYPT_EVERYWHERE = False
 
 
-def _is_open_to_guests(node: Machine) -> bool:
-    """Whether a VM can be connected to a link with the node's Ceph traffic: a bridge, its port, or a VLAN on these."""
-    declared = node.get("network_bridges") or {}
-    bridges = {*declared, *(node.facts or {}).get("bridges", [])}
-    bridged = bridges | {port for bridge in declared.values() for port in (bridge or {}).get("ports") or []}
-    links = {network.get("interface") for network in ceph_networks(node).values()}
-    links |= {vlan.get("interface") for name, vlan in vlans(node).items() if vlan and name in links}
-    return not node.get("network_storage") or not bridged.isdisjoint(links)
-
-
 def complete_encryption(inventory: Inventory) -> None:
     """Give ceph_traffic_encrypted its default, which depends on the networks of all nodes."""
-    default = ENCRYPT_EVERYWHERE or any(map(_is_open_to_guests, inventory.nodes.values()))
+    default = ENCRYPT_EVERYWHERE or any(map(shares_storage_network, inventory.nodes.values()))
     for node in inventory.nodes.values():
         if node.get("ceph_traffic_encrypted") is None:
             node.vars["ceph_traffic_encrypted"] = default

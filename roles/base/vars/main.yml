@@ -3,6 +3,7 @@
 base_required_packages:
   - chrony
   - driverctl
+  - nftables
   - python3-apt
   # ceph
   - ceph-common
@@ -38,7 +39,7 @@ base_osd_release_packages:
   trixie: [ceph-volume]
 
 # Installed only with ha_enabled, because Debian starts them as a cluster of their own.
-base_ha_packages: [corosync, ipmitool, nftables, pacemaker, pacemaker-cli-utils, pacemaker-remote]
+base_ha_packages: [corosync, ipmitool, pacemaker, pacemaker-cli-utils, pacemaker-remote]
 
 # Installed only if the nodes are monitored.
 base_monitoring_packages: [openssl, prometheus-exporter-exporter, prometheus-node-exporter, smartmontools]
@@ -57,7 +58,7 @@ base_pool_packages:
   san: [lvm2, multipath-tools]
 
 # Installed only if there are isolated networks.
-base_ovn_packages: [nftables, openvswitch-switch, ovn-central, ovn-host, python3-openvswitch]
+base_ovn_packages: [openvswitch-switch, ovn-central, ovn-host, python3-openvswitch]
 # For network_bgp, and for overlays with EVPN.
 base_bgp_packages: [frr, frr-pythontools]
 

@@ -62,9 +62,9 @@
 - name: Finish interrupted work on VMs by a timer
   ansible.builtin.import_tasks: settle.yml
 
-- name: Protect VMs on bridges and overlays
+- name: Protect VMs on bridges
   ansible.builtin.include_tasks: protection.yml
-  when: cairn_plan.protection is not none or 'protection' in cairn_node.rules
+  when: cairn_plan.protection.members | length > 0 or 'protection' in cairn_node.rules
 
 - name: Install the Ceph key in libvirt
   cairn.hci.libvirt_secret:

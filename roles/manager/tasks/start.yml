@@ -17,8 +17,8 @@
   ansible.builtin.include_tasks: pxe.yml
   when: lookup('cairn.hci.checked', 'manager_pxe') or manager_pxe_unit in cairn_node.files
 
-# For the modules of later runs.
-- name: Install the library
+# It also installs the library, for the modules of later runs.
+- name: Set up the firewall
   ansible.builtin.include_role:
-    name: cairn.hci.cairn
-    tasks_from: library
+    name: cairn.hci.network
+    tasks_from: firewall

@@ -5,6 +5,7 @@ manager_packages:
   - git
   - libjs-htmx
   - libjs-xterm
+  - nftables
   - novnc
   - pacemaker-cli-utils
   - python3-ansible-runner

@@ -191,6 +191,47 @@ argument_specs:
         description:
           - Names of bridges, bonds, VLANs and overlays to remove from the node. They must not be declared any more.
           - One with a VM, an address or a route is refused. One that the collection did not create is kept, with a warning.
+      network_firewall:
+        type: dict
+        version_added: 2.0.0
+        description:
+          - Who may reach our ports, besides the cluster's own machines. Each option lists addresses, networks or ranges.
+          - C(docs/handbook/setup/firewalls.md) has the ports. Others stay as they are.
+        options:
+          admin:
+            type: list
+            elements: str
+            description: The only networks that reach SSH and the console. By default, anybody does. The nodes and the manager always do.
+          ceph:
+            type: list
+            elements: str
+            description:
+              The clients of Ceph outside the cluster. If the storage network has no guests, the default is all that is routed into it, as long as
+              C(services_clients) or C(ceph_keys) has a key.
+          dns:
+            type: list
+            elements: str
+            description: The only networks that can ask for the names of VMs. By default, anybody can.
+          exporters:
+            type: list
+            elements: str
+            description: Your own Prometheus. Without a manager, the default is anybody with a certificate.
+          moves:
+            type: list
+            elements: str
+            description: The only networks from which other clusters can send VMs. By default, anybody with a ticket can.
+          s3:
+            type: list
+            elements: str
+            description: The only networks that reach S3. By default, anybody does.
+          time:
+            type: list
+            elements: str
+            description: Other machines that get their time from the nodes.
+          ups:
+            type: list
+            elements: str
+            description: Other machines that ask the nodes for the state of a UPS.
       network_rollback_timeout:
         type: int
         default: 60

@@ -18,9 +18,6 @@
   ansible.builtin.include_tasks: databases.yml
   when: ovn_lacking | length > 0 and not ansible_check_mode
 
-- name: Protect the tunnels between the nodes
-  ansible.builtin.import_tasks: tunnels.yml
-
 - name: Start OVN
   ansible.builtin.systemd_service:
     name: "{{ ovn_service }}.service"

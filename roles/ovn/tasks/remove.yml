@@ -14,20 +14,11 @@
 
 - name: Stop OVN
   ansible.builtin.systemd_service:
-    name: "{{ ovn_service }}.service"
+    name: ovn-controller.service
     state: stopped
     enabled: false
-  loop: [ovn-controller, cairn-ovn-tunnels]
-  loop_control:
-    loop_var: ovn_service
   register: _ovn_stopped
   failed_when: _ovn_stopped is failed and 'Could not find' not in _ovn_stopped.msg
-
-# Deleting a table that doesn't exist would fail, so create it first.
-- name: Unload the rules for the tunnels
-  ansible.builtin.command:
-    cmd: nft "table inet cairn_ovn; delete table inet cairn_ovn"
-    removes: /usr/sbin/nft
 
 - name: Find the configuration
   ansible.builtin.find:

@@ -67,6 +67,6 @@ _ovn_there: >-
      else cairn_node.files | default({}, true) | select('search', '/06-cairn-.*ovn') }}
 _ovn_linked: "{{ _ovn_there | select('search', 'netdev$') | map('regex_replace', '.*06-cairn-ovn-(.*)[.]netdev', '\\1') }}"
 # For remove.yml: our other files, our bridges, and whether Open vSwitch has no others.
-_ovn_own: [/etc/cairn/ovn.nft, /usr/local/lib/cairn/tunnels.py, /var/lib/ovn]
+_ovn_own: [/var/lib/ovn]
 _ovn_ours: "{{ ['br-int'] + _ovn_linked | map('regex_replace', '^', 'br-') }}"
 _ovn_alone: "{{ _ovn_bridges.rc == 0 and _ovn_bridges.stdout_lines | difference(_ovn_ours) | length == 0 }}"

@@ -17,7 +17,7 @@
   ansible.builtin.include_role:
     name: cairn.hci.libvirt
     tasks_from: protection
-  when: cairn_plan.protection is not none and _vm_rules
+  when: cairn_plan.protection.members | length > 0 and _vm_rules
 
 - name: Define, change, start and stop the VMs of the cluster
   cairn.hci.vm_steps:

@@ -109,7 +109,7 @@ EDITS = (
         NETWORK | RULES | IMAGES | RECORD | DOMAINS,
         ("blue",),
         {"ls /sys/class/net | grep -cv lo": "^2$"},
-        {XML: "bridge='blue'", "nft list table inet cairn_protection": "4789 drop"},
+        {XML: "bridge='blue'", "nft list table inet cairn_firewall": "to_overlays"},
     ),
     Edit(
         "an interface on a second bridge",

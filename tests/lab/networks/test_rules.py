@@ -11,8 +11,8 @@ pytestmark = pytest.mark.lab("networks")
 
 # That of the stand-in lan1, whose group allows port 80, but not 22.
 NODE = "node2"
-TABLES = ("bridge cairn_protection", "inet cairn_protection", "inet cairn_ovn")
-UNITS = "cairn-protection cairn-ovn-tunnels"
+TABLES = ("bridge cairn_protection", "inet cairn_firewall", "bridge cairn_firewall")
+UNITS = "cairn-protection"
 SECONDS = 10
 OPENED = "nft insert rule bridge cairn_protection to_vms tcp dport 22 accept"
 
@@ -42,14 +42,14 @@ def test_the_rules_return_without_a_run(net, command, request, record_property):
 
 def test_lost_rules_are_reported_and_repaired_although_their_units_are_active(net, site):
     net.on(NODE, f"systemctl kill --signal=STOP {UNITS}")
-    net.on(NODE, f"{OPENED} && nft delete table inet cairn_ovn")
+    net.on(NODE, f"{OPENED} && nft delete table inet cairn_firewall")
     net.on(NODE, f"systemctl is-active {UNITS}")
     assert open_ports(net) == [22, 80]
 
     verified = site.play("verify")
     assert verified.status
-    assert f"{NODE}: the nftables rules for security groups and overlays are altered" in verified.text
-    assert f"{NODE}: the nftables rules for the tunnels of isolated networks are missing" in verified.text
+    assert f"{NODE}: the nftables rules for security groups are altered" in verified.text
+    assert f"{NODE}: the nftables rules for its firewall are missing" in verified.text
     assert NODE in site.play("site", "--check").changed
     assert open_ports(net) == [22, 80]
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import socket
-import ssl
 from contextlib import suppress
 
 import pytest
@@ -13,7 +12,19 @@ NODES = {"alpha": "10.90.0.11", "beta": "10.90.0.12", "gamma": "10.90.0.13"}
 SSH, LIBVIRT, EXPORTERS = 22, 16514, 9998
 # These would ask for no key: the screens of VMs, the exporters behind their proxy, and libvirt without TLS.
 UNGUARDED = (*range(5900, 5910), 9100, 9283, 9664, 16509)
+OURS = (LIBVIRT, EXPORTERS)
 SECONDS = 30
+# With TLS 1.3, the server refuses a client only after the handshake.
+WITHOUT_CERTIFICATE = f"""
+import contextlib, socket, ssl, sys
+context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+connection = context.wrap_socket(socket.create_connection((sys.argv[1], sys.argv[2]), {SECONDS}))
+with contextlib.suppress(ssl.SSLError, ConnectionError):
+    if sys.argv[2] == "{EXPORTERS}":
+        connection.sendall(b"GET / HTTP/1.0\\r\\n\\r\\n")
+    assert connection.recv(1) == b""
+"""
 
 
 def is_open(address: str, port: int) -> bool:
@@ -29,18 +40,14 @@ def test_guests_reach_no_screen_and_no_exporter(lab, node):
 
 
 @pytest.mark.parametrize("port", [LIBVIRT, EXPORTERS])
-def test_a_node_answers_nobody_without_a_certificate(lab, port):
-    """To a client that it accepts, libvirt sends a byte at once."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-    # With TLS 1.3, the server refuses a client only after the handshake.
-    with (
-        context.wrap_socket(socket.create_connection((NODES["alpha"], port), SECONDS)) as connection,
-        suppress(ssl.SSLError, ConnectionError),
-    ):
-        if port == EXPORTERS:
-            connection.sendall(b"GET / HTTP/1.0\r\n\r\n")
-        assert connection.recv(1) == b""
+def test_a_node_answers_nobody_without_a_certificate(host, port):
+    """Only another node gets that far. To a client that it accepts, libvirt sends a byte at once."""
+    host("beta").run_expect([0], "python3 -c %s %s %s", WITHOUT_CERTIFICATE, NODES["alpha"], str(port))
+
+
+def test_the_firewall_keeps_guests_from_our_ports(host):
+    knocks = [f"timeout 5 bash -c ': < /dev/tcp/{NODES['alpha']}/{port}' && echo {port} &" for port in (SSH, *OURS)]
+    assert host("web1").check_output(" ".join([*knocks, "wait"])).split() == [str(SSH)]
 
 
 def test_qemu_is_confined(host):

@@ -71,14 +71,14 @@ def test_the_verification(play: Play) -> None:
 
 
 def test_rules_that_are_not_in_effect_fail_the_verification(play: Play) -> None:
-    plan = PLAN | {"protection": {"members": []}}
+    plan = PLAN | {"protection": {"members": ["52:54:00:00:00:01"]}}
     variables = {"cairn_plan": plan, "_verify_backups": True}
     rules = {"node1": {"protection": "loaded"}, "node2": {"protection": "altered"}}
     ceph = CLUSTER["ceph"] | {"backups": {"faults": [], "vms": []}}
     plays = [{"hosts": "nodes", "gather_facts": False, "vars": variables, "roles": ["cairn.hci.verify"]}]
     done = play(plays, NODES, {"cluster": CLUSTER | {"ceph": ceph, "waited": False}, "rules": rules})
     assert done.status
-    said = "{}: the nftables rules for security groups and overlays are {}"
+    said = "{}: the nftables rules for security groups are {}"
     assert said.format("node2", "altered") in done.words
     assert said.format("node3", "missing") in done.words
     assert "node1: the nftables" not in done.words

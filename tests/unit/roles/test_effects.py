@@ -7,19 +7,20 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 from ansible_collections.cairn.hci.plugins.plugin_utils.work import rehearsal
 
-UNITS = ("cairn-protection", "cairn-ovn-tunnels", "ovn-controller")
+UNITS = ("cairn-protection", "ovn-controller")
 NODE = {
     "services": {f"{unit}.service": {"enabled": True, "running": True, "ready": True} for unit in UNITS},
-    "rules": {"protection": "loaded", "ovn": "loaded"},
+    "rules": {"protection": "loaded", "firewall": "loaded"},
     "ovn_switch": {"southbound": "ssl:10.0.0.2:6642", "uplinks": ["lan"]},
     "sysctl_unapplied": [],
 }
 PLAN = {
-    "protection": {"members": []},
+    "protection": {"members": ["52:54:00:00:00:01"]},
     "nodes": {"a": {"storage_ip": "10.0.0.1"}, "b": {"storage_ip": "10.0.0.2"}},
     "ovn": {"central": ["b"], "routers": {"main": {"uplink": "lan"}}},
 }
-GROUPS, TUNNELS = "Load the rules", "Protect the tunnels between the nodes"
+LOAD = "Load the rules"
+ON_THE_WAY = ("Keep them loaded", "Keep the firewall loaded")
 SYSCTL, CONTROLLER = "Apply the sysctl settings that the kernel has lost", "Start OVN"
 
 
@@ -27,7 +28,7 @@ class Only(rehearsal.Rehearsal):
     """The search for work, in which all files are right, and only the tasks for these units count."""
 
     def task(self, task, outer):
-        if "block" in task or task.get("name") in (GROUPS, TUNNELS, SYSCTL, CONTROLLER):
+        if "block" in task or task.get("name") in (*ON_THE_WAY, LOAD, SYSCTL, CONTROLLER):
             super().task(task, outer)
         elif "register" in task:
             self.registered[task["register"]] = {"changed": False, "files": []}
@@ -37,9 +38,9 @@ class Only(rehearsal.Rehearsal):
     ("facts", "tasks"),
     [
         ({}, []),
-        ({"rules": {"protection": "missing", "ovn": "missing"}}, [GROUPS, TUNNELS]),
-        ({"rules": {"protection": "altered", "ovn": "loaded"}}, [GROUPS]),
-        ({"rules": {"protection": "loaded", "ovn": "altered"}}, [TUNNELS]),
+        ({"rules": {"protection": "missing", "firewall": "missing"}}, [LOAD, LOAD]),
+        ({"rules": {"protection": "altered", "firewall": "loaded"}}, [LOAD]),
+        ({"rules": {"protection": "loaded", "firewall": "altered"}}, [LOAD]),
         ({"sysctl_unapplied": ["vm.swappiness"]}, [SYSCTL]),
         ({"ovn_switch": NODE["ovn_switch"] | {"uplinks": []}}, [CONTROLLER]),
         ({"ovn_switch": NODE["ovn_switch"] | {"southbound": ""}}, [CONTROLLER]),
@@ -50,6 +51,6 @@ def test_a_lost_effect_is_work(facts, tasks):
     variables = {"ansible_facts": {"cairn_node": NODE | facts}, "cairn_plan": PLAN, "inventory_hostname": "a"}
     loader = DataLoader()
     search = Only(loader, Templar(loader), variables, lambda _calls: [])
-    for part in ("base", "libvirt/protection", "ovn/install"):
+    for part in ("base", "network/firewall", "libvirt/protection", "ovn/install"):
         search.has_work(part)
     assert list(search.reasons.values()) == tasks

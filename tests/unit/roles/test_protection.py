@@ -1,4 +1,4 @@
-"""The nftables rules for VMs on plain bridges and for tunnels, tried with packets in network namespaces."""
+"""The nftables rules for VMs on plain bridges, tried with packets in network namespaces."""
 
 from __future__ import annotations
 
@@ -19,7 +19,6 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import pr
 from jinja2 import Environment
 
 TEMPLATE = Path(__file__).parents[3] / "roles/libvirt/templates/protection.nft.j2"
-TUNNELS = Path(__file__).parents[3] / "roles/ovn/files/ovn.nft"
 LIBC = ctypes.CDLL(None, use_errno=True)
 FAMILIES = {4: socket.AF_INET, 6: socket.AF_INET6, 2: socket.AF_PACKET}
 # Seconds: what should arrive may take long on a busy machine. What should not is given up soon.
@@ -68,14 +67,8 @@ def ruleset() -> str:
         }
         for vm, names in groups.items()
     ]
-    return rendered(
-        protection.protection_of(nics, GROUPS, None) | {"limited": protection.limits_of(nics, GROUPS, SENDS)}
-    )
-
-
-def rendered(plan: Object | None) -> str:
-    """The rules of a plan."""
-    return Environment(trim_blocks=True).from_string(TEMPLATE.read_text()).render(cairn_plan={"protection": plan})
+    plan = {"protection": protection.protection_of(nics, GROUPS, SENDS)}
+    return Environment(trim_blocks=True).from_string(TEMPLATE.read_text()).render(cairn_plan=plan)
 
 
 @pytest.fixture(scope="module")
@@ -383,65 +376,3 @@ def test_own_ipv6_addresses(node: str) -> None:
         server.bind(("fd00::77", 9))
         client.sendto(b"stolen", ("fd00::77", 9))
         assert not receives(server)
-
-
-def test_tunnels_of_the_storage_network(node: str) -> None:
-    """Others can't send packets into them with an address from there. Everything else arrives."""
-    for _turn in range(2):  # as after a reload
-        run("ip", "netns", "exec", node, "nft", "-f", str(TUNNELS))
-    for command in (
-        "link add storage up type bridge",
-        "address add 10.9.0.1/24 dev storage",
-        "address add 10.0.0.9/24 dev lan",
-    ):
-        run("ip", "-n", node, *command.split())
-    for setting in ("all", "lan"):
-        run("ip", "netns", "exec", node, "sysctl", "--quiet", "--write", f"net.ipv4.conf.{setting}.rp_filter=0")
-    run("ip", "-n", f"other-{node}", "address", "add", "10.9.0.2/32", "dev", "eth0")
-    run("ip", "-n", f"other-{node}", "route", "add", "10.9.0.1", "via", "10.0.0.9")
-    for source, port, arrives in (("10.9.0.2", 6081, False), ("10.9.0.2", 6082, True), ("10.0.0.3", 6081, True)):
-        with (
-            opened("node", node.removeprefix("node-"), socket.SOCK_DGRAM) as server,
-            opened("other", node, socket.SOCK_DGRAM) as client,
-        ):
-            server.bind(("10.9.0.1", port))
-            client.bind((source, 0))
-            client.sendto(b"packet", ("10.9.0.1", port))
-            assert server.recv(99) if arrives else not receives(server)
-
-
-@pytest.mark.parametrize(
-    ("version", "lan", "storage", "prefix"), [(4, "10.0.0.", "10.8.0.", 24), (6, "fd00::", "fd08::", 64)]
-)
-def test_overlays_take_frames_only_from_the_storage_network(
-    node: str, version: int, lan: str, storage: str, prefix: int
-) -> None:
-    """VXLAN listens on all addresses. Here, `bound` and `db1` stand for nodes, and `other` for a guest."""
-    link, flags = f"storage{version}", "nodad" * (version == 6)
-    for name, command in (
-        ("bound", f"link add {link} up type veth peer name {link} netns db1-{node}"),
-        ("db1", f"link set {link} up"),
-        ("bound", f"address add {storage}1/{prefix} dev {link} {flags}"),
-        ("db1", f"address add {storage}2/{prefix} dev {link} {flags}"),
-        ("other", f"address add {storage}2 dev lo {flags}"),
-        ("other", "link set lo up"),
-    ):
-        run("ip", "-n", f"{name}-{node}", *command.split())
-    inside = ("ip", "netns", "exec", f"bound-{node}")
-    run(*inside, "sysctl", "--quiet", "--write", "net.ipv4.conf.all.rp_filter=0", "net.ipv4.conf.eth0.rp_filter=0")
-    overlays = {"peers": f"{protection.FAMILIES[version]} saddr {storage}0/{prefix}", "vnis": [7, 70000]}
-    run(*inside, "nft", "-f", "-", stdin=rendered(protection.protection_of([], {}, overlays)))
-    for sender, source, target, vni, arrives in (
-        ("db1", f"{storage}2", f"{storage}1", 7, True),
-        ("other", f"{lan}3", f"{lan}4", 8, True),  # It is not one of ours.
-        ("other", f"{lan}3", f"{lan}4", 7, False),
-        ("other", f"{storage}2", f"{lan}4", 70000, False),
-    ):
-        with (
-            opened("bound", node, socket.SOCK_DGRAM, version) as server,
-            opened(sender, node, socket.SOCK_DGRAM, version) as client,
-        ):
-            server.bind((target, 4789))
-            client.bind((source, 0))
-            client.sendto(struct.pack(">II", 1 << 27, vni << 8) + bytes(60), (target, 4789))
-            assert server.recv(99) if arrives else not receives(server), (source, vni)

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import ctypes
+import json
 import math
+import os
 import socket
 import subprocess
+import sys
 import threading
 import time
 from contextlib import suppress
@@ -15,17 +18,17 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.agent import guard, lookout, ruleset, steering
 from ansible_collections.cairn.hci.plugins.module_utils.agent import protection as program
-from ansible_collections.cairn.hci.plugins.module_utils.network import protection
+from ansible_collections.cairn.hci.plugins.module_utils.network import firewall_rules, protection, reserved
 
-from tests.unit.programs import ROOT
+from tests.unit.roles.test_firewall import service
 from tests.unit.roles.test_protection import ruleset as security_groups
 
 LIBC, CLONE_NEWNET = ctypes.CDLL(None), 0x40000000
 TABLE, FILE = "bridge cairn_protection", security_groups()
-GROUPS, TUNNELS = protection.RULES["protection"], protection.RULES["ovn"]
+GROUPS, FIREWALL = protection.RULES["protection"], protection.RULES["firewall"]
 CHANGES = {
     "flush ruleset": "missing",
-    "delete table inet cairn_protection": "missing",
+    f"delete table {TABLE}": "missing",
     f"flush table {TABLE}": "altered",
     f"insert rule {TABLE} to_vms accept": "altered",
     f"flush set {TABLE} members": "altered",
@@ -53,10 +56,11 @@ def eventually(condition):
 @pytest.fixture(autouse=True)
 def node(tmp_path, monkeypatch):
     """A node with both files of rules. This thread is in its namespace, and so is whatever it starts."""
-    for name in ("FILES", "UNITS", "RECORDS"):
+    for name in ("FILES", "RECORDS"):
         monkeypatch.setattr(protection, name, tmp_path)
     GROUPS.file.write_text(FILE)
-    TUNNELS.file.write_text((ROOT / "roles/ovn/files/ovn.nft").read_text())
+    monkeypatch.setattr(reserved, "SETTINGS", tmp_path / "reserved.json")
+    FIREWALL.file.write_text(firewall_rules.text([service("geneve", "udp", "6081", "10.0.0.1")], ["10.0.0.0/24"]))
     with Path("/proc/thread-self/ns/net").open() as before:
         assert LIBC.unshare(CLONE_NEWNET) == 0
         yield
@@ -110,19 +114,45 @@ def test_a_change_is_reported_and_undone(change):
     assert (nft("list", "ruleset"), GROUPS.state()) == (before, "loaded")
 
 
-@pytest.mark.parametrize("rules", [GROUPS, TUNNELS], ids=lambda rules: rules.name)
-def test_the_program_brings_flushed_rules_back(rules, daemon, monkeypatch):
-    monkeypatch.setattr("sys.argv", ["program", rules.name])
-    monkeypatch.setenv("NOTIFY_SOCKET", "@systemd")
-    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as systemd:
-        systemd.bind("\0systemd")
-        daemon(program.main)
-        assert systemd.recv(99) == b"READY=1"
+@pytest.mark.parametrize("rules", [GROUPS, FIREWALL], ids=lambda rules: rules.name)
+def test_flushed_rules_come_back(rules, daemon):
+    keeper = keep(rules)
+    keeper.add(firewall_rules.elements(["10.0.0.7"], ["02:00:00:00:00:07"]) if rules == FIREWALL else "")
+    daemon(lambda: ruleset.watch(rules.table, keeper.look))
     before = nft("list", "ruleset")
     assert "drop" in before
     for _turn in range(2):
         nft("flush ruleset; table inet filter")
         eventually(lambda: before in nft("list", "ruleset"))
+    eventually(lambda: rules.state() == "loaded")
+
+
+def test_the_program_keeps_all_rules_and_follows_the_taps(tmp_path):
+    reserved.SETTINGS.write_text(json.dumps({"hosts": ["localhost"], "own_macs": ["52:54:00:00:00:01"]}))
+    start = f"""
+from pathlib import Path
+from {program.__name__} import main, reserved
+import {protection.__name__} as rules
+rules.FILES = rules.RECORDS = Path("{tmp_path}")
+reserved.SETTINGS = Path("{reserved.SETTINGS}")
+main()
+"""
+    environment = os.environ | {"NOTIFY_SOCKET": "@systemd", "PYTHONPATH": ":".join(sys.path)}
+    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as systemd:
+        systemd.bind("\0systemd")
+        systemd.settimeout(60)
+        with subprocess.Popen([sys.executable, "-c", start], env=environment) as process:
+            try:
+                assert systemd.recv(99) == b"READY=1"
+                subprocess.run(
+                    ["ip", "link", "add", "vnet0", "address", "fe:54:00:00:00:01", "type", "veth"], check=True
+                )
+                eventually(lambda: "vnet0" in subprocess.getoutput(f"ip link show group {firewall_rules.OWN_TAPS}"))
+                nft("flush ruleset")
+                eventually(lambda: "0x7f000001" in nft("list", "ruleset"))
+                eventually(lambda: protection.states() == {"firewall": "loaded", "protection": "loaded"})
+            finally:
+                process.kill()
 
 
 def test_what_the_tables_have_learned_is_no_change_and_stays():
@@ -134,8 +164,8 @@ def test_what_the_tables_have_learned_is_no_change_and_stays():
 
 
 def test_a_change_right_after_a_load_is_not_taken_for_the_rules(monkeypatch):
-    keeper, before = keep(TUNNELS), nft("list", "ruleset")
-    changes = ["flush table inet cairn_ovn", "flush ruleset", "add chain inet cairn_ovn more"]
+    keeper, before = keep(FIREWALL), nft("list", "ruleset")
+    changes = ["flush table inet cairn_firewall", "flush ruleset", "add chain inet cairn_firewall more"]
 
     def disturbed(*command, **options):
         done = subprocess.run(command, text=True, check=True, **options)
@@ -145,33 +175,31 @@ def test_a_change_right_after_a_load_is_not_taken_for_the_rules(monkeypatch):
 
     monkeypatch.setattr(program, "execute", disturbed)
     keeper.load()
-    assert (nft("list", "ruleset"), TUNNELS.state()) == (before, "loaded")
+    assert (nft("list", "ruleset"), FIREWALL.state()) == (before, "loaded")
 
 
 def test_rules_that_cannot_be_loaded_end_the_program():
-    TUNNELS.file.write_text("nonsense")
+    FIREWALL.file.write_text("nonsense")
     with pytest.raises(SystemExit, match="can't be loaded"):
-        program.Keeper(TUNNELS).load()
+        program.Keeper(FIREWALL).load()
 
 
 def test_a_file_that_is_not_the_loaded_one_counts_as_altered():
-    keep(TUNNELS)
-    TUNNELS.file.write_text(TUNNELS.file.read_text().replace("6081", "6082"))
-    assert TUNNELS.state() == "altered"
+    keep(FIREWALL)
+    FIREWALL.file.write_text(FIREWALL.file.read_text().replace("6081", "6082"))
+    assert FIREWALL.state() == "altered"
 
 
-def test_only_installed_rules_are_reported_also_those_of_the_last_release(tmp_path):
-    assert protection.states() == {}
-    (tmp_path / TUNNELS.unit).touch()
-    assert protection.states() == {"ovn": "missing"}
-    nft("-f", str(TUNNELS.file))
-    TUNNELS.file.unlink()
-    assert protection.states() == {"ovn": "loaded"}
+def test_only_installed_rules_are_reported():
+    GROUPS.file.unlink()
+    assert protection.states() == {"firewall": "missing"}
+    keep(FIREWALL)
+    assert protection.states() == {"firewall": "loaded"}
 
 
 def test_other_tables_cost_no_look(daemon):
     looks = daemon(lambda: ruleset.watch("cairn", lambda: None))
-    nft("table inet filter; table inet cairn_ovn")
+    nft("table inet filter; table inet cairn_firewall")
     time.sleep(0.1)
     assert len(looks) == 1
     nft("table inet cairn")

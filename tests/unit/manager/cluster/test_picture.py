@@ -336,10 +336,10 @@ def test_an_address_from_a_pool(healthy: Recording) -> None:
 
 
 def test_rules_that_are_missing_are_a_problem_until_they_are_back(healthy: Recording) -> None:
-    healthy.watch.hear("node2", {"at": 9, "rules": {"protection": "missing", "ovn": "loaded"}})
+    healthy.watch.hear("node2", {"at": 9, "rules": {"protection": "missing", "firewall": "loaded"}})
     (found,) = healthy.problems
-    assert found.text == "node2: the nftables rules for security groups and overlays are missing."
-    healthy.watch.hear("node2", {"at": 10, "rules": {"protection": "loaded", "ovn": "loaded"}})
+    assert found.text == "node2: the nftables rules for security groups are missing."
+    healthy.watch.hear("node2", {"at": 10, "rules": {"protection": "loaded", "firewall": "loaded"}})
     assert not healthy.problems
 
 

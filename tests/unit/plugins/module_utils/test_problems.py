@@ -119,10 +119,15 @@ def test_what_fails_a_verification(storage, more, backups, expected) -> None:
 
 @pytest.mark.parametrize(
     ("states", "planned", "fails"),
-    [({"ovn": "loaded"}, True, False), ({"ovn": "missing"}, False, True), ({}, True, True), ({}, False, False)],
+    [
+        ({"firewall": "loaded"}, True, False),
+        ({"firewall": "missing"}, False, True),
+        ({}, True, True),
+        ({}, False, False),
+    ],
 )
 def test_rules_that_a_node_lacks(states, planned, fails) -> None:
-    found = unprotected({"ovn": {"central": []}, "protection": None}, {"node1": states}, planned=planned)
+    found = unprotected({"firewall": {"nodes": []}, "protection": {"members": []}}, {"node1": states}, planned=planned)
     assert [(one.key, one.fails) for one in found] == [("rules:node1", True)] * fails
     assert bool(node_headline({"node1": {"rules": states}})) == ("missing" in states.values())
 

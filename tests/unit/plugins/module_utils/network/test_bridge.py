@@ -547,8 +547,9 @@ def test_the_rollback_restores_addresses_before_the_routes_that_need_them() -> N
 
 def test_the_rollback_of_a_boot_touches_files_only() -> None:
     change = network_change.make_change(FRESH, [LAN], NONE)
-    saved = rollback.Saved("/state", {"/etc/network/interfaces": "/state/pending/file.0", "/new": None}, {}, False)
-    script = rollback.restore_script(FRESH, change, saved)
+    copies = {"/etc/network/interfaces": "/state/pending/file.0", "/new": None}
+    commands = rollback.restore_live(FRESH, change, rollback.Saved("/state", {}, False))
+    script = rollback.restore_script("/state", copies, commands)
     files, live = script.split("!= boot ]; then", 1)
     assert "cp -a /state/pending/file.0 /etc/network/interfaces" in files
     assert "rm -f /new" in files

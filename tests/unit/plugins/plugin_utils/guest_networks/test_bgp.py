@@ -24,8 +24,9 @@ def test_the_plan(evpn):
     assert plan["evpn"]["reflectors"] == ["node1", "node2", "node3"]
     assert (plan["evpn"]["shared"], plan["evpn"]["private"]) == ([{"vni": 100, "target": "65010:100"}], [200])
     assert [one["vxlan"].get("evpn") for one in plan["nodes"]["node1"]["overlays"]] == [True, None]
-    outside = {"peers": "ip saddr { 10.7.0.1/32, 192.0.2.0/28 }", "vnis": [100]}
-    assert plan["protection"]["overlays"]["outside"] == outside
+    closed = {one["name"]: one for one in plan["firewall"]["nodes"]}
+    assert (closed["evpn"]["vnis"], closed["overlays"]["vnis"]) == ([100], [200])
+    assert set(closed["evpn"]["sources"]) - set(closed["overlays"]["sources"]) == {"10.7.0.1/32", "192.0.2.0/28"}
 
 
 def test_settings_without_an_overlay_do_nothing(evpn):
@@ -33,7 +34,7 @@ def test_settings_without_an_overlay_do_nothing(evpn):
     evpn.facts["node1"]["files"] = {"/etc/frr/frr.conf": {}}
     plan = evpn.plan()
     assert plan["evpn"] is None
-    assert "outside" not in plan["protection"]["overlays"]
+    assert "evpn" not in [one["name"] for one in plan["firewall"]["nodes"]]
 
 
 @pytest.mark.parametrize(

@@ -12,10 +12,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import d
 def test_without_groups_there_is_nothing_to_do(world: Any) -> None:
     """Neither on the nodes nor in the definitions of the VMs."""
     before = world.plan()
-    assert before["protection"] is None
+    assert before["protection"]["members"] == []
     world.nodes["network_security_groups"] = {"web": {"allow": ["tcp/80"], "antispoofing": True}}
     changed = world.plan()
-    assert (changed["protection"], changed["domains"]) == (None, before["domains"])
+    assert (changed["protection"], changed["domains"]) == (before["protection"], before["domains"])
 
 
 def test_rules(world: Any) -> None:
@@ -53,13 +53,6 @@ def test_groups_span_bridges_and_isolated_networks(world: Any) -> None:
     assert (rule["group"], rule["cidrs"]) == ("web", [world.hosts["web1"]["ansible_host"]])
 
 
-def test_overlays_are_protected_if_there_is_a_storage_network(world: Any) -> None:
-    world.nodes["network_overlays"] = {"blue": {"vni": 7}}
-    assert world.plan()["protection"]["overlays"] == {"peers": "ip saddr { 10.10.0.0/24 }", "vnis": [7]}
-    del world.nodes["network_storage"]
-    assert world.plan()["protection"] is None
-
-
 @pytest.mark.parametrize(("images", "kept"), [({"vms/web1.disk0": 1}, True), (None, True), ({}, False)])
 def test_a_vm_outside_the_inventory_stays_protected_while_it_exists(world: Any, images: Any, kept: bool) -> None:
     """Clones and restored VMs are in the inventory for one run only. Without `images`, Ceph does not answer."""
@@ -69,9 +62,22 @@ def test_a_vm_outside_the_inventory_stays_protected_while_it_exists(world: Any, 
     for facts in world.facts.values():
         facts |= {"protected": json.loads(json.dumps(before.get("interfaces"))), "images": images}
     world.hosts["web1"]["vm_nics"] = [{"network": "lan"}]
-    assert world.plan()["protection"] is None
+    nothing = world.plan()["protection"]
+    assert nothing["members"] == []
     world.groups["vms"].remove("web1")
-    assert world.plan()["protection"] == (before if kept else None)
+    assert world.plan()["protection"] == (before if kept else nothing)
+
+
+@pytest.mark.parametrize("groups", [{}, {"www": {"allow": ["tcp/80"]}}])
+def test_the_group_of_a_vm_outside_the_inventory_is_neither_removed_nor_renamed(world: Any, groups: Any) -> None:
+    world.nodes["network_security_groups"] = {"web": {"allow": ["tcp/80"]}}
+    world.hosts["web1"]["vm_nics"] = [{"network": "lan", "groups": ["web"]}]
+    protected = world.plan()["protection"]["interfaces"]
+    for facts in world.facts.values():
+        facts |= {"protected": protected, "images": {"vms/web1.disk0": 1}}
+    world.groups["vms"].remove("web1")
+    world.nodes["network_security_groups"] = groups
+    assert "lacks web, which protects VMs outside the inventory: web1; declare it again" in world.errors()[0]
 
 
 def test_a_group_that_limits_sending_binds_its_vms(world: Any) -> None:

@@ -1,0 +1,92 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The addresses of the cluster's own machines, which no guest may claim. Pure.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+
+from ansible_collections.cairn.hci.plugins.module_utils.pools.san import iscsi
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import addresses
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import NodePlan, ReservedPlan
+from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import vm_nics
+
+# The host in each notation of mon_host, and in the repository of backups on NFS.
+_MONITOR = re.compile(r"(?:\[?v[12]:)?(?:\[([0-9a-fA-F:]+)\]|([\w.-]+))")
+_SHARE = re.compile(r"nfs:\[?([^/]+?)\]?:/")
+
+
+def node_interfaces(node: Machine, plan: NodePlan) -> set[ip.Interface]:
+    """What a node has or gets in the cluster's networks. Others, such as that of its containers, are not ours."""
+    links = [*plan["interfaces"], *plan["bonds"], *plan["vlans"], *plan["bridges"]]
+    written = [plan["storage_address"], *(one for link in links for one in link.get("addresses") or [])]
+    bridged = [link for bridge in node.get("network_bridges") for link in addresses.existing_links(node, bridge)]
+    written += [one for link in bridged for one in link["addresses"]]
+    found = {ip.interface(one, node.name) for one in written if ip.address(one.partition("/")[0])}
+    management = ip.parse(plan["address"], node.name)
+    networks = {one.network for one in found}
+    there = (ip.interface(one, node.name) for one in addresses.node_addresses(node))
+    return found | {one for one in there if one.network in networks or management in one.network}
+
+
+def hosts_of(machine: Machine, inventory: Inventory) -> set[str]:
+    """The addresses of a machine that is no node, or else its name."""
+    nics = vm_nics(machine, inventory.once(VmNetworks)) if machine.name in inventory.vms else []
+    found = {str(ip.interface(nic["address"], machine.name).ip) for nic in nics if nic["address"]}
+    return found | {str(machine.address or machine.reached)}
+
+
+def members(inventory: Inventory, nodes: Mapping[str, NodePlan]) -> set[str]:
+    """The addresses of the nodes and their storage VMs, also of those that the inventory leaves out."""
+    found = {str(one.ip) for name, plan in nodes.items() for one in node_interfaces(inventory.nodes[name], plan)}
+    found.update(plan["address"] for plan in nodes.values())
+    found.update(host for vm in inventory.osd_vms() for host in hosts_of(vm, inventory))
+    for away in inventory.absent.values():
+        found.update([away["storage_ip"], *away["addresses"], *away["settings"]["osds"]])
+    return found
+
+
+def managers(inventory: Inventory) -> set[str]:
+    """The addresses or names of the manager."""
+    return {host for manager in inventory.managers.values() for host in hosts_of(manager, inventory)}
+
+
+def storage_servers(inventory: Inventory, external: Object | None) -> Iterator[str]:
+    """The addresses or names of the servers that have the disks, or get the backups without TLS or SSH."""
+    for pool in (pool for node in inventory.nodes.values() for pool in node.pools.values()):
+        yield from filter(None, [pool.get("server")])
+        yield from (portal.host for portal in iscsi.portals(pool.get("iscsi")))
+    yield from (found[1] or found[2] for one in (external or {}).get("monitors", []) if (found := _MONITOR.match(one)))
+    yield from _SHARE.findall(inventory.cluster("backup_repository") or "")
+
+
+def plan(inventory: Inventory, nodes: Mapping[str, NodePlan], external: Object | None) -> ReservedPlan:
+    """The plan. `external` is the plan of somebody else's Ceph."""
+    servers = set(storage_servers(inventory, external))
+    bmcs = {(node.get("ha_bmc") or {}).get("address") for node in inventory.nodes.values()}
+    others = filter(None, (*bmcs, inventory.cluster("services_address")))
+    own = [vm for vm in inventory.present() if _is_own(vm, inventory, servers)]
+    interfaces = (one for name, node in nodes.items() for one in node_interfaces(inventory.nodes[name], node))
+    return {
+        "hosts": sorted({*members(inventory, nodes), *managers(inventory), *servers, *others}),
+        "networks": sorted({str(one.network) for one in interfaces}),
+        "own_macs": sorted(nic["mac"] for vm in own for nic in vm_nics(vm, inventory.once(VmNetworks))),
+    }
+
+
+def _is_own(vm: Machine, inventory: Inventory, servers: set[str]) -> bool:
+    """Whether a VM is one of the cluster's own machines: the manager, a storage VM, or the server of a pool."""
+    if vm.name in inventory.managers or vm.name in inventory.storage_vms:
+        return True
+    return any(
+        server in hosts_of(vm, inventory) or f"{server}.".startswith(f"{vm.name}.") for server in sorted(servers)
+    )

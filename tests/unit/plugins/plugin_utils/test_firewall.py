@@ -1,0 +1,151 @@
+"""Who reaches which of our ports, and which addresses are reserved, by what the inventory declares."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.cairn.hci.plugins.module_utils import etcd
+from ansible_collections.cairn.hci.plugins.module_utils.agent import causes
+from ansible_collections.cairn.hci.plugins.module_utils.benchmark import probe as benchmark
+from ansible_collections.cairn.hci.plugins.module_utils.image import serve
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac
+from ansible_collections.cairn.hci.plugins.module_utils.migrate import link
+from ansible_collections.cairn.hci.plugins.module_utils.relocation import gate
+from ansible_collections.cairn.hci.plugins.module_utils.selftest import probe as selftest
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import ports
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning import reserved
+
+NODES = ["192.0.2.11", "192.0.2.12", "192.0.2.13"]
+CLIENT = {"k8s": {"type": "rbd", "quota": "1GiB"}}
+
+
+def closed(world, where="nodes"):
+    return {one["name"]: one for one in world.plan()["firewall"][where]}
+
+
+@pytest.fixture
+def single(world):
+    """Guests and Ceph share the only network."""
+    del world.nodes["network_storage"]
+    return world
+
+
+@pytest.fixture
+def managed(single):
+    single.groups["manager"] = ["web1"]
+    return single
+
+
+@pytest.mark.parametrize(
+    ("name", "used"),
+    [
+        ("migration", [*link.MIGRATION_PORTS, *benchmark.PORTS, *selftest.PORTS]),
+        ("libvirt", [link.LIBVIRT_PORT]),
+        ("moves", gate.PORTS),
+        ("imports", serve.PORTS),
+        ("etcd", [etcd.CLIENT_PORT, etcd.PEER_PORT]),
+        ("lookout", [causes.PORT]),
+    ],
+)
+def test_the_table_has_the_ports_of_the_programs(name, used):
+    ((first, _dash, last),) = (
+        one.partition("-") for port in ports.ON_NODES if port.name == name for one in port.numbers
+    )
+    assert set(used) == set(range(int(first), int(last or first) + 1))
+
+
+def test_with_one_network_only_the_nodes_get_in(single):
+    found = closed(single)
+    assert {"libvirt", "migration", "ceph"} <= found.keys()
+    assert all((one["sources"], one["routed"]) == (NODES, False) for one in found.values())
+
+
+def test_ports_of_what_the_cluster_lacks_and_of_what_is_for_everybody_stay_as_they_are(world):
+    assert (
+        closed(world).keys().isdisjoint({"ssh", "etcd", "drbd", "s3", "nfs", "overlays", "bgp", "dns", "ups", "moves"})
+    )
+
+
+def test_a_storage_network_without_guests_is_trusted(world):
+    assert "10.10.0.0/24" in closed(world)["ceph"]["sources"]
+    world.nodes["network_bridges"] |= {"storage": {"ports": [world.nodes["network_storage"]["interface"]]}}
+    world.nodes["network_storage"] |= {"interface": "storage"}
+    assert "10.10.0.0/24" not in closed(world)["ceph"]["sources"]
+
+
+def test_a_variable_narrows_ssh_and_the_console_but_never_for_the_cluster_itself(managed):
+    manager = managed.hosts["web1"]["ansible_host"]
+    assert closed(managed, "manager") == {}
+    managed.nodes["network_firewall"] = {"admin": ["198.51.100.0/25", "203.0.113.4-203.0.113.5"]}
+    managed.hosts["web1"]["manager_port"] = 8443
+    allowed = sorted([*NODES, manager, "198.51.100.0/25", "203.0.113.4/31"])
+    assert {name: (one["numbers"], one["sources"]) for name, one in closed(managed, "manager").items()} == {
+        "ssh": (["22"], allowed),
+        "console": (["8443"], allowed),
+    }
+    assert closed(managed)["ssh"]["sources"] == allowed
+    assert manager in closed(managed)["exporters"]["sources"]
+    assert manager not in closed(managed)["ceph"]["sources"]
+
+
+@pytest.mark.parametrize(
+    ("given", "said"),
+    [
+        ({"admin": ["192.0.2.300"]}, "network_firewall.admin"),
+        ({"ssh": []}, "ssh"),
+        ({"ceph": ["lan"]}, "network_firewall.ceph"),
+    ],
+)
+def test_bad_input(world, given, said):
+    world.nodes["network_firewall"] = given
+    (error,) = world.errors()
+    assert said in error
+
+
+def test_clients_of_ceph_keep_their_way_into_a_storage_network(world):
+    assert not closed(world)["ceph"]["routed"]
+    world.nodes["services_clients"] = CLIENT
+    assert closed(world)["ceph"]["routed"]
+    world.nodes["network_firewall"] = {"ceph": ["198.51.100.0/24"]}
+    assert not closed(world)["ceph"]["routed"]
+
+
+def test_beside_guests_they_must_be_declared(single):
+    single.nodes["services_clients"] = CLIENT
+    assert "network_firewall.ceph is missing, so k8s of services_clients" in single.errors()[0]
+    single.nodes["network_firewall"] = {"ceph": ["198.51.100.0/24"]}
+    assert closed(single)["ceph"]["sources"] == [*NODES, "198.51.100.0/24"]
+
+
+def test_overlays_are_protected_with_one_network_too(single):
+    single.nodes["network_overlays"] = {"blue": {"vni": 7}}
+    found = closed(single)["overlays"]
+    assert (found["vnis"], found["tunnel"], found["sources"]) == ([7], True, NODES)
+
+
+def test_nodes_and_the_manager_are_reserved_and_only_the_manager_may_use_that(managed):
+    found = managed.plan()["protection"]["reserved"]
+    assert {*NODES, managed.hosts["web1"]["ansible_host"]} <= set(found["hosts"])
+    assert managed.hosts["db1"]["ansible_host"] not in found["hosts"]
+    assert (found["networks"], found["own_macs"]) == (["192.0.2.0/24"], [derive_mac("web1", "lan")])
+
+
+@pytest.mark.parametrize("server", ["db1.example.com", "address", "nas.example.com"])
+def test_a_storage_server_is_reserved_and_may_be_a_vm(world, server):
+    server = world.hosts["db1"]["ansible_host"] if server == "address" else server
+    world.nodes |= {"backup_repository": f"nfs:{server}:/backups", "backup_password": "a long password"}
+    found = world.plan()["protection"]["reserved"]
+    assert server in found["hosts"]
+    assert found["own_macs"] == ([] if "nas" in server else [derive_mac("db1", "lan")])
+
+
+def test_the_servers_of_pools_and_of_an_external_ceph(world):
+    iscsi = {"target": "iqn.2026-01.com.example:vms", "portals": ["198.51.100.5:3261", "[2001:db8::5]"]}
+    world.nodes["storage_pools"] = {
+        "nas": {"kind": "nfs", "server": "nas1", "path": "/vms"},
+        "san": {"kind": "san", "wwids": ["36" + "0" * 31], "iscsi": iscsi},
+    }
+    external = {"monitors": ["10.1.0.1:6789", "[v2:10.1.0.2:3300,v1:10.1.0.2:6789]", "[fd00::3]", "mon4"]}
+    assert set(reserved.storage_servers(world.inventory(), external)) == {
+        *("nas1", "198.51.100.5", "2001:db8::5"),
+        *("10.1.0.1", "10.1.0.2", "fd00::3", "mon4"),
+    }
