@@ -26,6 +26,15 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import (
 NOTHING: Object = {"networks": {}, "routers": {}, "groups": {}, "balancers": {}, "ports": [], "undeclared": []}
 
 
+def _refuse(lack: str, used: set[str]) -> None:
+    """Raise ResourceError if VMs outside the inventory use something that it lacks."""
+    if used:
+        raise ResourceError(
+            f"{lack} that VMs outside the inventory use: {', '.join(sorted(used))}; declare them again, or remove the "
+            "VMs first."
+        )
+
+
 def undeclared_ports(plan: Object, there: dict[str, Object]) -> list[Object]:
     """The ports of VMs that exist without being in the inventory, with all that nobody else has got meanwhile.
 
@@ -58,15 +67,8 @@ def undeclared_ports(plan: Object, there: dict[str, Object]) -> list[Object]:
                     "groups": [names[group] for group in own if group in names],
                 }
             )
-    for variable, kind, missing in (
-        ("network_isolated", "networks", lost),
-        ("network_security_groups", "groups", opened),
-    ):
-        if missing:
-            raise ResourceError(
-                f"{variable} lacks {kind} that VMs outside the inventory use: {', '.join(sorted(missing))}; declare "
-                "them again, or remove the VMs first."
-            )
+    _refuse("network_isolated lacks networks", lost)
+    _refuse("network_security_groups lacks groups", opened)
     return found
 
 

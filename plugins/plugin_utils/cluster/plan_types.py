@@ -352,7 +352,19 @@ class IdentityParts(TypedDict):
     identities_absent: list[Object]  # after VMs are removed, and before their disks go to the trash
 
 
-class Plan(StorageParts, VmParts, IdentityParts):
+class NetworkParts(TypedDict):
+    """The parts of the plan that are about the networks of guests, and who reaches what."""
+
+    ovn: OvnPlan | None  # None without isolated networks
+    evpn: EvpnPlan | None  # None if no overlay uses it
+    leases: LeasePlan | None  # None if no VM has or awaits an address from a pool
+    unused_groups: list[str]  # the security groups that no VM has
+    protection: ProtectionPlan  # what guests on bridges can send and receive
+    firewall: FirewallPlan  # who reaches our ports
+    dns: DnsPlan | None  # None without network_dns
+
+
+class Plan(StorageParts, NetworkParts, VmParts, IdentityParts):
     """The variable cairn_plan."""
 
     fsid: str  # the ID of the cluster; with Ceph, it is Ceph's
@@ -374,10 +386,3 @@ class Plan(StorageParts, VmParts, IdentityParts):
     backup: BackupPlan | None  # None if the nodes need no program for backups or snapshots
     services: ServicesPlan | None  # None if there is nothing to set up or to remove
     mirror: MirrorPlan | None  # None without a second cluster
-    ovn: OvnPlan | None  # None without isolated networks
-    evpn: EvpnPlan | None  # None if no overlay uses it
-    leases: LeasePlan | None  # None if no VM has or awaits an address from a pool
-    unused_groups: list[str]  # the security groups that no VM has
-    protection: ProtectionPlan  # what guests on bridges can send and receive
-    firewall: FirewallPlan  # who reaches our ports
-    dns: DnsPlan | None  # None without network_dns

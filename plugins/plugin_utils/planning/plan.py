@@ -34,6 +34,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types impor
     CephCluster,
     EtcdCluster,
     HaPlan,
+    NetworkParts,
     NodePlan,
     Plan,
     StorageParts,
@@ -145,6 +146,20 @@ def _storage(inventory: Inventory, store: CephCluster | EtcdCluster, devices: di
     }
 
 
+def _networks(inventory: Inventory, store: CephCluster | EtcdCluster, nodes: dict[str, NodePlan]) -> NetworkParts:
+    """The parts of the plan that are about the networks of guests, and who reaches what."""
+    own = reserved.plan(inventory, nodes, store.get("external") if "new_monitors" in store else None)
+    return {
+        "ovn": guest_networks.plan(inventory),
+        "evpn": bgp.plan(inventory, store["fsid"], monitors(inventory)),
+        "leases": inventory.leases,
+        "unused_groups": unused_groups(inventory),
+        "protection": {**protection.plan(inventory), "reserved": own},
+        "firewall": firewall.plan(inventory, nodes),
+        "dns": dns.plan(inventory, nodes),
+    }
+
+
 def _new_voters(store: CephCluster | EtcdCluster) -> list[str]:
     """The nodes that get a monitor, or become members of etcd."""
     return store["new_monitors"] if "new_monitors" in store else store["new_members"]
@@ -186,16 +201,7 @@ def build(
         "backup": backup.plan(inventory),
         "services": services.plan(inventory),
         "mirror": mirror.plan(inventory),
-        "ovn": guest_networks.plan(inventory),
-        "evpn": bgp.plan(inventory, store["fsid"], mons),
-        "leases": inventory.leases,
-        "unused_groups": unused_groups(inventory),
-        "protection": {
-            **protection.plan(inventory),
-            "reserved": reserved.plan(inventory, nodes, store.get("external")),
-        },
-        "firewall": firewall.plan(inventory, nodes),
-        "dns": dns.plan(inventory, nodes),
+        **_networks(inventory, store, nodes),
         **VmPlan(inventory, where.placed, among, where.holders, where.pairs).parts(),
         **identity.parts(inventory, among),
     }

@@ -26,8 +26,8 @@ def protect(world: Any, source: str) -> None:
     ("source", "match"),
     [
         (RANGE, "ip saddr { 192.0.2.50/31, 192.0.2.52/30, 192.0.2.56/30 }"),
-        ("192.0.2.7 - 192.0.2.7", "ip saddr { 192.0.2.7/32 }"),
-        ("2001:db8::1-2001:db8::3", "ip6 saddr { 2001:db8::1/128, 2001:db8::2/127 }"),
+        ("192.0.2.7 - 192.0.2.7", "ip saddr { 192.0.2.7 }"),
+        ("2001:db8::1-2001:db8::3", "ip6 saddr { 2001:db8::1, 2001:db8::2/127 }"),
     ],
 )
 def test_a_group_accepts_a_range(world: Any, source: str, match: str) -> None:
