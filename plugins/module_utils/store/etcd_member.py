@@ -66,6 +66,10 @@ FIXED = {
     "ETCD_MAX_REQUEST_BYTES": str(128 * 2**20),
     # Its own check refuses even a learner while any member is down, so two lost nodes could not be replaced.
     "ETCD_STRICT_RECONFIG_CHECK": "false",
+    # The members compare their data at a start and after each compaction. 3.4 only knows the first and the last.
+    "ETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK": "true",
+    "ETCD_EXPERIMENTAL_COMPACT_HASH_CHECK_ENABLED": "true",
+    "ETCD_EXPERIMENTAL_CORRUPT_CHECK_TIME": "1h",
     "ETCD_LOGGER": "zap",
     "ETCD_LOG_LEVEL": "warn",
     # A member that finds its data gone must not found a second cluster.

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import shutil
+import signal
 import time
 from contextlib import closing
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils import etcd
+from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store import etcd_member, etcd_report, opener
 
@@ -227,3 +229,22 @@ def test_bad_options_change_nothing(make_cluster, item, options, words):
 
 def test_an_address_of_ipv6_has_brackets():
     assert etcd_member.configuration("a", "fd00::1", 1000)["ETCD_LISTEN_PEER_URLS"] == "https://[fd00::1]:2380"
+
+
+def test_a_member_whose_data_differs_raises_an_alarm(make_cluster, monkeypatch):
+    checks = {
+        name.removeprefix("ETCD_EXPERIMENTAL_"): one for name, one in etcd_member.FIXED.items() if "CHECK" in name
+    }
+    assert [checks[one] for one in ("INITIAL_CORRUPT_CHECK", "COMPACT_HASH_CHECK_ENABLED")] == ["true", "true"]
+    assert checks["CORRUPT_CHECK_TIME"] == "1h"
+    monkeypatch.setitem(etcd_member.FIXED, "ETCD_EXPERIMENTAL_CORRUPT_CHECK_TIME", "300ms")
+    one, _two, three = make_cluster(3, 3).nodes
+    write(one)
+    assert kept_by(three)
+    three.signal(signal.SIGTERM)
+    three.process.wait(60)
+    database = three.folder / "data/member/snap/db"
+    database.write_bytes(database.read_bytes().replace(b"kept", b"lost"))
+    three.restart()
+    one.enter()
+    assert wait(lambda: "CORRUPT" in str(etcd_report.report()["alarms"]), 60)
