@@ -29,6 +29,8 @@ LOCKS = Path("/run/cairn/pools")
 MAPPER = Path("/dev/mapper")
 # Each change leaves a copy of the metadata in /etc/lvm/archive, by default for 30 days.
 ARCHIVE = "backup{retain_min=50 retain_days=0}"
+# Since LVM 2.03.26, a report in JSON would take the reason of its failure along to the standard output.
+ERRORS = "log{report_command_log=0}"
 
 
 def run(*words: str, seconds: float = CHANGE_SECONDS, lock: int | None = None, harmless: bool = False) -> str:
@@ -111,7 +113,7 @@ class Group:
     def options(self) -> list[str]:
         """Return the options of every command."""
         devices = [word for device in self.devices for word in ("--devices", device)]
-        return [*devices, "--config", f"{ARCHIVE} {self.config}"]
+        return [*devices, "--config", f"{ARCHIVE} {ERRORS} {self.config}"]
 
     def run(self, tool: str, *words: str, seconds: float = CHANGE_SECONDS) -> None:
         """Change something."""

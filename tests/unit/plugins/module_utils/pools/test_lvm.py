@@ -75,3 +75,21 @@ def test_only_writers_use_a_device(tmp_path) -> None:
         assert writers(link) == {}
     with device.open("r+b"):
         assert list(writers(link)) == [os.getpid()]
+
+
+# Since 2.03.26, unless it is told otherwise.
+LVS = """#!/bin/sh
+case "$*" in
+  *"log{report_command_log=0}"*) echo '  Volume group "cairn-x" not found' >&2 ;;
+  *) echo '{"report": [], "log": [{"log_message": "Volume group not found"}]}' ;;
+esac
+exit 5
+"""
+
+
+def test_a_report_that_fails_says_why(tmp_path, monkeypatch) -> None:
+    (tmp_path / "lvs").write_text(LVS)
+    (tmp_path / "lvs").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
+    with pytest.raises(PoolSilent, match='failed: Volume group "cairn-x" not found'):
+        group.Group("cairn-x").logicals()
