@@ -29,14 +29,13 @@ options:
     type: dict
     suboptions:
       portals:
-        description: Its addresses, each with or without a port.
+        description: Its addresses, each with or without a port. Write V(ADDRESS/TARGET) for one with its own target.
         type: list
         elements: str
         required: true
       target:
-        description: Its name.
+        description: Its name. Required unless each portal has its own.
         type: str
-        required: true
       user:
         description: The user for CHAP.
         type: str

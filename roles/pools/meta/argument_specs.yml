@@ -57,11 +57,12 @@ argument_specs:
             type: list
             elements: str
             required: true
-            description: The addresses of the target, one for each path, such as V(192.0.2.5) or V(192.0.2.5:3260).
+            description: >-
+              The addresses of the target, one for each path, such as V(192.0.2.5) or V(192.0.2.5:3260). If the array has a target for each port,
+              add its name, as in V(192.0.2.5/iqn.2026-01.com.example:a).
           target:
             type: str
-            required: true
-            description: The name of the target, such as V(iqn.2026-01.com.example:vms).
+            description: The name of the target, such as V(iqn.2026-01.com.example:vms). Required unless each portal has its own.
           user:
             type: str
             description: The user for CHAP.

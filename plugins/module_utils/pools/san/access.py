@@ -22,7 +22,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, 
 
 ISCSI: Object = {
     "portals": {"type": "list", "elements": "str", "required": True},
-    "target": {"type": "str", "required": True},
+    "target": {"type": "str"},
     "user": {"type": "str"},
     "password": {"type": "str", "no_log": True},
 }
@@ -68,7 +68,7 @@ class SanAccess(Resource):
         """Return the files that must change, with their texts. What was hidden stays so: the node still sees it."""
         wwids, local = sorted(wwid for item in self.wanted for wwid in item["wwids"]), text_of(node_filter.LOCAL)
         # A login also brings the LUNs of other people. If somebody else has set it up, the node may need those.
-        targets = [item["iscsi"]["target"] for item in self.wanted if item["iscsi"]]
+        targets = [portal.target for item in self.wanted for portal in iscsi.portals(item["iscsi"])]
         new = [node_filter.target_pattern(target) for target in targets if not iscsi.is_known(target)]
         ours = sorted({*node_filter.written(local), *new, *map(node_filter.pattern, wwids)})
         hiding = node_filter.hiding(ours, text_of(node_filter.MAIN), local)
@@ -141,7 +141,9 @@ class SanAccess(Resource):
         if portals and len(failures) == len(portals):
             raise ResourceError(f"storage_pools.{name}.iscsi: correct it, or the SAN. {failures[0]}")
         for failure in failures:
-            warn(f"The pool {name} lacks a path: {failure}")
+            warn(
+                f"The pool {name} lacks a path. If that port has its own target, write it as ADDRESS/TARGET. {failure}"
+            )
         if not all(map(multipath.works, wanted["wwids"])):
             rescan()
         for wwid in wanted["wwids"]:

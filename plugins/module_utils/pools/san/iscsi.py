@@ -20,6 +20,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import in_brackets
 # Debian 13 has the first, Debian 12 the second.
 DATABASES = (Path("/var/lib/iscsi/nodes"), Path("/etc/iscsi/nodes"))
 PORT = 3260
+TARGET = re.compile(r"(iqn|eui|naa)\.[\w.:-]+", re.ASCII)
+EXAMPLE = "iqn.2026-01.com.example:vms"
 # Exit codes of iscsiadm.
 EXISTS, NOTHING = 15, 21
 AUTH = "node.session.auth."
@@ -50,16 +52,22 @@ class Portal:
 
 
 def portals(iscsi: Object | None) -> list[Portal]:
-    """Return the portals of a pool's `iscsi`: HOST, HOST:PORT, or an IPv6 address, in brackets before a port. Pure."""
+    """Return the portals of a pool's `iscsi`: HOST, HOST:PORT, or an IPv6 address, in brackets before a port. Pure.
+
+    Many arrays have a target for each port. Its name follows a slash, and takes the place of `target`.
+    """
     found = []
-    for text in (iscsi or {}).get("portals", []):
+    for given in (iscsi or {}).get("portals", []):
+        text, slash, target = given.partition("/")
         match = re.fullmatch(r"(?:(\w[\w.-]*)|\[([0-9a-fA-F:.]+)\])(?::(\d{1,5}))?|([0-9a-fA-F:.]+)", text, re.ASCII)
         host, port = (match[1] or match[2] or match[4], int(match[3] or PORT)) if match else ("", 0)
         if not is_host(host) or not 0 < port < 1 << 16:
             raise ResourceError(
                 f"{text!r} is invalid; write ADDRESS or ADDRESS:PORT, without leading zeros or a group tag (,1)."
             )
-        found.append(Portal((iscsi or {})["target"], host, port))
+        if slash and not TARGET.fullmatch(target):
+            raise ResourceError(f"{given!r} is invalid; after the slash, write a target such as {EXAMPLE}.")
+        found.append(Portal(target or (iscsi or {}).get("target") or "", host, port))
     return found
 
 

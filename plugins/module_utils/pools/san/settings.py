@@ -21,7 +21,6 @@ WWID = re.compile(
     re.ASCII,
 )
 WWID_FORM = "the whole WWID that 'multipath -ll' shows; for an array's naa.624A..., that is 3624a... in small letters"
-TARGET = re.compile(r"(iqn|eui|naa)\.[\w.:-]+", re.ASCII)
 
 
 def faults(settings: Object) -> Iterator[str]:
@@ -33,8 +32,9 @@ def faults(settings: Object) -> Iterator[str]:
     )
     if not (given := settings.get("iscsi")):
         return
-    if not TARGET.fullmatch(given.get("target") or ""):
-        yield f"iscsi.target: {given.get('target')!r} is invalid; write a name such as iqn.2026-01.com.example:vms."
+    is_needed = not all("/" in portal for portal in given.get("portals") or [""])
+    if ((target := given.get("target")) or is_needed) and not iscsi.TARGET.fullmatch(target or ""):
+        yield f"iscsi.target: {target!r} is invalid; write a name such as {iscsi.EXAMPLE}."
     try:
         if not (given.get("portals") and iscsi.portals(given)):
             yield "iscsi.portals is empty; list the addresses of the target."

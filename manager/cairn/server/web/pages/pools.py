@@ -22,7 +22,12 @@ DEVICES = Field(
 )
 ISCSI = (
     Field("portals", "names", "iSCSI addresses", "One for each path. Leave all of iSCSI empty for Fibre Channel."),
-    Field("target", "text", "iSCSI target", "Such as iqn.2026-01.com.example:vms."),
+    Field(
+        "target",
+        "text",
+        "iSCSI target",
+        "Such as iqn.2026-01.com.example:vms. If each address has its own, write those as ADDRESS/TARGET.",
+    ),
     Field("user", "text", "CHAP user"),
     Field("password", "secret", "CHAP password"),
 )

@@ -257,6 +257,10 @@ def test_a_pool_needs_all_its_luns_and_no_copy(count: int) -> None:
         {"wwids": ['3600" }']},
         {"wwids": [WWID, WWID]},
         *({"iscsi": ISCSI | one} for one in ({"target": "../x"}, {"portals": []}, {"portals": ["a:0"]})),
+        *(
+            {"iscsi": ISCSI | {"target": None, "portals": ["a/iqn.a", one]}}
+            for one in ("b", "b/", "b/iqn.b/../x", "/iqn.b")
+        ),
         *({"iscsi": ISCSI | one} for one in ({"user": None}, {"password": "a#b=c\nnode.startup = manual"})),
     ],
 )
@@ -270,6 +274,30 @@ def test_portals_are_written_as_iscsiadm_does() -> None:
     given = ["192.0.2.5", "san.example.com:3261", "2001:db8::5", "[2001:db8::5]:3261"]
     found = [str(portal) for portal in iscsi.portals(ISCSI | {"portals": given})]
     assert found == ["192.0.2.5:3260", "san.example.com:3261", "[2001:db8::5]:3260", "[2001:db8::5]:3261"]
+
+
+@pytest.mark.parametrize(
+    ("second", "target"),
+    [("[2001:db8::6]:3261/iqn.2015-10.com.dell:b", None), ("[2001:db8::6]:3261", "iqn.2015-10.com.dell:b")],
+)
+def test_each_port_of_an_array_may_have_its_own_target(second: str, target: str | None, tmp_path, monkeypatch) -> None:
+    ports, sessions = {"192.0.2.5:3260": "iqn.2015-10.com.dell:a", "[2001:db8::6]:3261": "iqn.2015-10.com.dell:b"}, []
+
+    def iscsiadm(*words: str, **_options: object) -> str:
+        if "--login" in words:
+            if ports[words[6]] != words[4]:
+                raise ResourceError("iSCSI login failed due to authorization failure")
+            sessions.append(f"tcp: [1] {words[6]},1 {words[4]} (non-flash)")
+        return "\n".join(sessions)
+
+    monkeypatch.setattr(iscsi, "run", iscsiadm)
+    monkeypatch.setattr(iscsi, "is_known", lambda _target: False)
+    monkeypatch.setattr(node_filter, "LOCAL", str(tmp_path / "LOCAL"))
+    given = {"portals": ["192.0.2.5/iqn.2015-10.com.dell:a", second], "target": target}
+    resource = access.SanAccess({})
+    resource.wanted = resource.expand([{"name": "san", "wwids": [WWID], "iscsi": given}])
+    assert (iscsi.log_in(iscsi.portals(given)), iscsi.without_session(iscsi.portals(given))) == ([], [])
+    assert all(f"-iscsi-{name}-lun-" in resource.files()[node_filter.LOCAL] for name in ports.values())
 
 
 def test_a_record_gets_and_loses_its_login_and_keeps_the_rest() -> None:
