@@ -32,15 +32,16 @@ def content(path: Path) -> bytes:
         return b""
 
 
-def halted(status: Path) -> int | None:
+def halted(status: Path, reason: str = "unknown") -> int | None:
     """The process of a guest that QEMU itself has paused, as after an internal error, by libvirt's `status` file."""
-    found = re.search(rb"<domstatus state='paused' reason='unknown' pid='(\d+)'", content(status))
+    found = re.search(rf"<domstatus state='paused' reason='(?:{reason})' pid='(\d+)'".encode(), content(status))
     return int(found[1]) if found else None
 
 
 def halted_bound_vms() -> list[str]:
-    """Those of these guests that are defined on this node. Pacemaker's are not, and have their monitor."""
-    return sorted(one.stem for one in STATUS.glob("*.xml") if (DEFINITIONS / one.name).exists() and halted(one))
+    """The guests defined on this node that an error has paused. Pacemaker's are not defined, and have their monitor."""
+    bound = (one for one in STATUS.glob("*.xml") if (DEFINITIONS / one.name).exists())
+    return sorted(one.stem for one in bound if halted(one, "unknown|ioerror"))
 
 
 def has_volumes(command: bytes) -> bool:

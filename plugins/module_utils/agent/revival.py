@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Restart the VMs of this node that QEMU has stopped with an internal error, as Pacemaker does with its own."""
+"""Resume or restart the VMs of this node that an error of QEMU or of a disk has paused, as Pacemaker does its own."""
 
 from __future__ import annotations
 
@@ -19,8 +19,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import 
 def revive(name: str, by: str) -> None:
     """Resume a VM, or else restart it. Raise Busy if another operation has it, or interrupted work."""
     with claim({name: Operation.START}, by=by, seconds=TIMER_SECONDS, waiting=lambda _reason: None):
-        pid = processes.halted(processes.STATUS / f"{name}.xml")
-        if pid and vm.revive(name, pid) == vm.FAILURE:
+        status = processes.STATUS / f"{name}.xml"
+        pid, action = processes.halted(status), vm.revive
+        if not pid:
+            pid, action = processes.halted(status, "ioerror"), vm.resume
+        if pid and action(name, pid) == vm.FAILURE:
             with libvirt.open("qemu:///system") as connection:
                 guest = Guest(connection.lookupByName(name))
                 # libvirt may not have noticed yet that the process is gone.

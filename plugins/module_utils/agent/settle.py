@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Finish or undo the work on VMs that was interrupted. cairn-settle.timer runs this on every node.
 
-It also restarts the VMs of this node that QEMU has stopped with an internal error.
+It also resumes or restarts the VMs of this node that an error has paused.
 With --forget, it drops the notes of a VM instead, and changes nothing else: for work that can never be settled.
 """
 

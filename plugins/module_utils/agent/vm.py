@@ -239,8 +239,10 @@ def start(name: str) -> int:
             take_disks(ceph, name, ceph_disks.written_images(xml))
     connection = connect(until)
     if guest(connection, name) is None:
-        if any(place in xml for place in processes.PLACES) and (reason := library("agent.volumes").refusal(name, xml)):
-            raise Failure(reason)
+        if any(place in xml for place in processes.PLACES):
+            if reason := library("agent.volumes").refusal(name, xml):
+                raise Failure(reason)
+            xml = library("libvirt.arrival").fitted(xml)
         common = with_cpu(xml, cpu)
         try:
             connection.createXML(common)
@@ -376,15 +378,24 @@ def unmark(domain: libvirt.virDomain) -> None:
     library("libvirt.arrival").admit(domain, running=False)
 
 
+def why_cut_off(name: str, pid: int) -> str:
+    """Return why a guest's process will never reach one of its disks again; empty if it may."""
+    if not etcd.in_use() and ceph_disks.cut_off(name):
+        return "Ceph has blocklisted it"
+    if processes.POOLS.exists() and (pool := library("agent.volumes").cutting_off(pid)):
+        return f"the server of the pool {pool} has dropped its locks"
+    return ""
+
+
 def resume(name: str, pid: int) -> int:
     """Resume a guest that an I/O error has paused. While the storage is away, each monitor tries this again."""
-    if not etcd.in_use() and ceph_disks.cut_off(name):
+    if reason := why_cut_off(name, pid):
         end(name, pid)
-        say("ocf-exit-reason:Ceph has blocklisted it, so only a restart gives it its disks back", problem=True)
+        say(f"ocf-exit-reason:{reason}, so only a restart gives it its disks back", problem=True)
         return FAILURE
 
     def go_on(domain: libvirt.virDomain) -> None:
-        if domain.state() == [libvirt.VIR_DOMAIN_PAUSED, libvirt.VIR_DOMAIN_PAUSED_IOERROR] and not is_copy(domain):
+        if domain.state() == [libvirt.VIR_DOMAIN_PAUSED, libvirt.VIR_DOMAIN_PAUSED_IOERROR] and not is_held(domain):
             domain.resume()
 
     return try_with(name, go_on)

@@ -12,6 +12,7 @@ from __future__ import annotations
 import sys
 import time
 from collections.abc import Iterable
+from contextlib import suppress
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import say
@@ -65,6 +66,14 @@ def silence(xml: str) -> str:
         return str(error)
     except ResourceError:
         pass  # That won't pass, and the start reports it.
+    return ""
+
+
+def cutting_off(process: int) -> str:
+    """Return the pool whose volume a guest only gets back by a restart; empty if there is none, or it can't tell."""
+    with suppress(ResourceError):
+        storage = Storage()
+        return next((name for name in storage.declared if storage[name].has_cut_off(process)), "")
     return ""
 
 

@@ -18,6 +18,7 @@ from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.pull import is_backed_up
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import fit_driver
 from ansible_collections.cairn.hci.plugins.module_utils.pools.places import volume_at
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
@@ -54,6 +55,18 @@ def uncached(xml: str) -> str:
         return disk if " cache='" in disk else disk.replace("<driver ", "<driver cache='none' ", 1)
 
     return re.sub(r"(?s)<disk .*?</disk>", direct, xml)
+
+
+def fitted(xml: str) -> str:
+    """Return the XML for a new process of a guest, with the drivers' options that an older definition lacks. Pure."""
+
+    def fit(found: re.Match[str]) -> str:
+        if not any(map(volume_at, re.findall(r"<source (?:file|dev)=['\"]([^'\"]*)", found[0]))):
+            return found[0]
+        fit_driver(disk := ET.fromstring(found[0]))
+        return ET.tostring(disk, "unicode")
+
+    return re.sub(r"(?s)<disk (?:(?!<disk ).)*?</disk>", fit, xml)
 
 
 def is_arriving(domain: Any) -> bool:

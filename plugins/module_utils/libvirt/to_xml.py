@@ -72,6 +72,9 @@ CDROM_BOOT = 1001
 PLACES = {"image": ("network", "name"), "file": ("file", "file"), "device": ("block", "dev")}
 # Driver attributes that only virtio disks support.
 VIRTIO_ONLY = ("ioeventfd", "event_idx", "queues", "queue_size", "iothread", "iommu", "ats", "packed", "page_per_vq")
+# The most that QEMU may cache of a qcow2 file's tables; it takes only what they need. This covers 4 TiB in clusters of
+# 64 KiB. If they don't fit, a snapshot goes through them in pieces of 4 KiB, while the guest waits.
+QCOW2_CACHE_MIB = 640
 Setters: TypeAlias = "dict[str, Callable[[ET.Element, Any], None]]"
 CONSOLE_LOG = "/var/log/libvirt/qemu/{name}-console.log"
 CLOCK = (
@@ -256,6 +259,8 @@ def put_source(disk: ET.Element, item: Object) -> None:
             disk.set("type", name)
             child(disk, "source", **({"protocol": "rbd"} if kind == "image" else {}))
         drop_children(disk, "backingStore")
+        for driver in disk.iterfind("driver"):
+            drop_children(driver, "metadata_cache")
         value = f"{item['pool']}/{item['image']}" if kind == "image" else item.get("place") or item[kind]
         child(disk, "source").set(attribute, value)
     keys = () if item.get("place") else ("ceph_user", "ceph_secret_uuid")
@@ -265,6 +270,17 @@ def put_source(disk: ET.Element, item: Object) -> None:
         auth.set("username", item["ceph_user"])
         drop_children(auth, "secret")
         child(auth, "secret", type="ceph", uuid=item["ceph_secret_uuid"])
+    fit_driver(disk)
+
+
+def fit_driver(disk: ET.Element) -> None:
+    """Give a disk in a pool outside Ceph the options that it needs when it is large. Its guest sees none of them."""
+    place = source_of(disk).get("place", "") if disk.get("device") == "disk" else ""
+    if place.startswith("/dev/"):
+        # A device shows QEMU no holes, so a live move would write all its zeros.
+        child(disk, "driver").attrib.setdefault("detect_zeroes", "unmap")
+    elif place.endswith(".qcow2") and disk.find("driver/metadata_cache") is None:
+        child(child(child(disk, "driver"), "metadata_cache"), "max_size", unit="MiB").text = str(QCOW2_CACHE_MIB)
 
 
 def put_io(disk: ET.Element, item: Object) -> None:

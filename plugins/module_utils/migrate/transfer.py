@@ -22,7 +22,13 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import running_domain
 from ansible_collections.cairn.hci.plugins.module_utils.command import say, wait
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import admit, is_arriving, marked, uncached
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import (
+    admit,
+    fitted,
+    is_arriving,
+    marked,
+    uncached,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import (
     binding,
     connect,
@@ -252,7 +258,7 @@ class Transfer:
         if self._domain.isPersistent():
             flags |= libvirt.VIR_MIGRATE_UNDEFINE_SOURCE
         parameters: Object = {libvirt.VIR_MIGRATE_PARAM_URI: f"tcp://{address}"}
-        parameters[libvirt.VIR_MIGRATE_PARAM_DEST_XML] = uncached(xml)
+        parameters[libvirt.VIR_MIGRATE_PARAM_DEST_XML] = fitted(uncached(xml))
         if streams:
             flags |= libvirt.VIR_MIGRATE_PARALLEL
             parameters[libvirt.VIR_MIGRATE_PARAM_PARALLEL_CONNECTIONS] = streams

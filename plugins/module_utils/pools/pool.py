@@ -29,6 +29,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.units import human
 
 # Stands for the domain of a VM that runs on a node whose libvirt does not answer.
 UNREACHABLE = object()
+# From so much of a pool's metadata, it takes no snapshots. The writes after them can take the rest, but not more.
+SCARCE_METADATA = 0.75
 
 
 class Unsupported(ResourceError):
@@ -64,6 +66,7 @@ class Status:
     size: int
     free: int
     degraded: str = ""  # what it lacks although it works, such as a path
+    metadata: float = 0  # the part of its metadata that is in use, if that can fill up before its room does
 
 
 @dataclass(frozen=True)
@@ -155,6 +158,10 @@ class Volume(ABC):
     def note(self, key: str) -> str | None:
         """Return one note."""
         return self.notes().get(key)
+
+    def shows_holes(self) -> bool:
+        """Whether QEMU can tell which parts are empty without reading them."""
+        return self.pool.can.disk_type != "block"
 
     def await_owner(self) -> None:
         """After an outage, give the VM time to come back, if a change of the volume would cut it off otherwise."""
@@ -250,6 +257,10 @@ class Pool(ABC):
     def release(self, name: str) -> None:
         """Give a volume up after its VM has ended here. Both can be repeated."""
         return
+
+    def has_cut_off(self, process: int) -> bool:
+        """Whether a process of this node can never use its volume again, although the pool works."""
+        return False
 
     def hand_over(self, volumes: Collection[str], node: str) -> bool:
         """Give volumes to the node on which a migration is about to resume their VM. Return False if it can't have all.

@@ -30,7 +30,7 @@ class Copy(DiskMove):
             image.lock()
             if keeps_snapshots(self.storage, self.old, self.new):
                 self.storage[pool].clear_unfinished(name, BUSY_SECONDS)
-                self.check_room()
+                self.check_room(self.used())
                 self.storage[pool].copy_from(image, name + UNFINISHED)
                 self.put_marks(name + UNFINISHED)
                 self.check_still_off()

@@ -197,13 +197,15 @@ class DiskMove:
         settle(self.finder, work.reread(self.finder.store, self.note))
         work.end(self.finder.store, self.note)
 
-    def check_room(self, used: int | None = None) -> None:
-        """Raise ResourceError if the disk doesn't fit into its new pool. Without `used`, the old one is asked."""
-        if used is None:
-            with self.storage.volume(self.old, read_only=True) as image:
-                used = sum(length for _at, length in image.extents())
+    def used(self) -> int:
+        """Return the bytes of the old volume that may have data."""
+        with self.storage.volume(self.old, read_only=True) as image:
+            return sum(length for _at, length in image.extents())
+
+    def check_room(self, need: int) -> None:
+        """Raise ResourceError if so many bytes don't fit into the new pool."""
         what = f"Moving the disk {self.disk['name']} of {self.vm.name}"
-        self.storage[split(self.new)[0]].refuse_overfill(used, what)
+        self.storage[split(self.new)[0]].refuse_overfill(need, what)
 
     def put_marks(self, name: str) -> None:
         """Write the notes of the new volume."""

@@ -11,14 +11,17 @@ Private to the collection.
 
 from __future__ import annotations
 
+import json
 import time
 from typing import Any
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import LOOK, wait
+from ansible_collections.cairn.hci.plugins.module_utils.image.source import qemu_img
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import begin_switch, end_switch
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import child
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import disk_to_dict
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import put_source
 from ansible_collections.cairn.hci.plugins.module_utils.operations import work
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm
@@ -32,11 +35,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.transfer.definition impo
     domain_of,
     places_in,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.units import human
 
 # Seconds that the guest may be paused for the switch. Usually it takes a tenth of a second.
 LONGEST_PAUSE = 10
 # The storage may not answer for a while.
 DEFINITION_SECONDS = 600
+# A copy may fill so much of a thin pool with zeros, or as much as it has data.
+MOST_ZEROS = 256 << 30
 
 
 class LiveMove(DiskMove):
@@ -54,19 +60,58 @@ class LiveMove(DiskMove):
             confirm(self.vm.name)
             self.switch(target)
 
-    def mirror(self, target: str) -> Any:
-        """Return the copy that QEMU is making of a disk; None if there is none."""
-        return ET.fromstring(self.vm.domain.XMLDesc()).find(f"devices/disk/target[@dev='{target}']/../mirror")
+    def drive(self, target: str) -> Any:
+        """Return the `<disk>` of the running domain."""
+        return ET.fromstring(self.vm.domain.XMLDesc()).find(f"devices/disk/target[@dev='{target}']/..")
+
+    def data(self, drive: ET.Element) -> int | None:
+        """Return the bytes of the disk that may be data; None if only reading all of it would tell.
+
+        libvirt's own figure is right only for a qcow2 file without a backing file. For a device, it begins at 0.
+        """
+        if self.old.startswith("/"):
+            if drive.get("type") == "block":
+                return None
+            formats = ("-f", disk_to_dict(drive)["format"], "-O", "qcow2", "-o", "cluster_size=1M")
+            return int(json.loads(qemu_img("measure", "-U", "--output=json", *formats, self.old))["required"])
+        can = self.storage.can(split(self.old)[0])
+        if can.disk_type == "file":
+            return int(self.vm.domain.blockInfo(disk_to_dict(drive)["target"])[1])
+        return self.used() if can.thin or can.paired else None
+
+    def keeps_holes(self, drive: ET.Element) -> bool:
+        """Whether QEMU's copy leaves the empty parts empty. It has the options of the running disk."""
+        driver = child(drive, "driver")
+        # Thin LVM stores each zero that it gets, and so does Ceph without discard.
+        if self.can.disk_type == "block" or (self.can.disk_type == "network" and driver.get("discard") != "unmap"):
+            return False
+        if driver.get("detect_zeroes", "off") != "off":
+            return True
+        if self.old.startswith("/"):
+            return drive.get("type") != "block"
+        with self.storage.volume(self.old, read_only=True) as volume:
+            return volume.shows_holes()
+
+    def need(self, target: str, size: int) -> int:
+        """Return the room that the copy will take. Raise ResourceError if far too much of that would be zeros."""
+        if not self.can.thin:
+            return size
+        data = self.data(drive := self.drive(target))
+        if self.keeps_holes(drive):
+            return size if data is None else min(data, size)
+        # The file of a node has no other way into a pool.
+        if size - (data or 0) > max(data or 0, MOST_ZEROS) and not self.old.startswith("/"):
+            raise ResourceError(
+                f"{self.vm.name}: its disk {self.disk['name']} would take all of its {human(size)} in "
+                f"{self.disk['pool']}, because QEMU would write its empty parts, too; stop the VM for the move."
+            )
+        return size
 
     def start(self, target: str) -> None:
         """Create the new image and begin to copy."""
         libvirt, (pool, name) = binding(), split(self.new)
-        size, used, _physical = self.vm.domain.blockInfo(target)
-        if self.can.disk_type == "block":
-            # QEMU also writes the zeros there.
-            self.check_room(size)
-        else:
-            self.check_room(used if self.old.startswith("/") or split(self.old)[0] in self.storage.declared else None)
+        size = self.vm.domain.blockInfo(target)[0]
+        self.check_room(self.need(target, size))
         with unfinished(self.storage[pool], name, size) as new:
             self.put_marks(new)
         self.storage[pool].acquire(name)
@@ -78,12 +123,14 @@ class LiveMove(DiskMove):
         child(element, "driver", name="qemu", type=self.can.format)
         put_source(element, self.disk)
         flags = libvirt.VIR_DOMAIN_BLOCK_COPY_REUSE_EXT | libvirt.VIR_DOMAIN_BLOCK_COPY_TRANSIENT_JOB
+        # Otherwise, the copy might never catch up with a guest that writes faster than the new pool.
+        flags |= libvirt.VIR_DOMAIN_BLOCK_COPY_SYNCHRONOUS_WRITES
         self.vm.domain.blockCopy(target, ET.tostring(element, "unicode"), None, flags)
 
     def await_copy(self, target: str) -> None:
         """Wait until both disks are alike. Raise ResourceError if QEMU has given up."""
         while True:
-            mirror = self.mirror(target)
+            mirror = self.drive(target).find("mirror")
             if mirror is None:
                 raise ResourceError(
                     f"{self.vm.name}: QEMU stopped copying the disk {self.disk['name']}, which stays where it was; see "

@@ -102,6 +102,21 @@ def test_the_timer_restarts_a_vm_of_one_node_under_its_claim(guest, bound, monke
     assert [one.entry.vms for one in claimed] == [{"web1": "start"}]
 
 
+@pytest.mark.parametrize("reason", ["", "the server has dropped its locks"])
+def test_after_an_io_error_the_timer_resumes_it_unless_only_a_restart_helps(guest, bound, monkeypatch, reason):
+    resumed, process = [], guest[1]
+    (processes.STATUS / "web1.xml").write_text(f"<domstatus state='paused' reason='ioerror' pid='{process.pid}'>")
+    state = libvirt.virDomain.state
+    monkeypatch.setattr(libvirt.virDomain, "state", lambda one: [state(one)[0], libvirt.VIR_DOMAIN_PAUSED_IOERROR])
+    monkeypatch.setattr(libvirt.virDomain, "resume", lambda one: resumed.append(one.name()))
+    monkeypatch.setattr(vm, "why_cut_off", lambda *_guest: reason)
+    assert settle.main() is None
+    if reason:
+        assert (resumed, process.wait(5), guest[0].state()[0]) == ([], -9, libvirt.VIR_DOMAIN_RUNNING)
+    else:
+        assert (resumed, process.poll()) == (["web1"], None)
+
+
 @pytest.mark.parametrize(
     "why", ["pacemaker", "storage", "virsh", "task", "work", power.ON_REQUEST, arrival.NAMESPACE, arrival.SWITCHING]
 )

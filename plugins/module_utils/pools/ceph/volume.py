@@ -12,6 +12,7 @@ from contextlib import suppress
 from functools import partial
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.changes import has_map
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, Volume
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.lock import owner_answers
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import describe_watcher
@@ -65,6 +66,11 @@ class CephVolume(Volume):
         with self.pools.explained(self.path):
             self.image.diff_iterate(0, self.image.size(), None, note, include_parent=True, whole_object=True)
         return found
+
+    def shows_holes(self) -> bool:
+        """QEMU only asks the object map."""
+        with self.pools.explained(self.path):
+            return has_map(self.image, self.pools.rbd)
 
     def users(self) -> list[str]:
         """Describe its watchers."""

@@ -11,9 +11,11 @@ Private to the collection. It imports nothing of ours.
 
 from __future__ import annotations
 
+import ctypes
 import errno
 import fcntl
 import json
+import mmap
 import os
 import struct
 import sys
@@ -31,6 +33,8 @@ ABANDONED_SECONDS = 86400
 # QEMU locks this byte of a file to which it may write (RAW_LOCK_PERM_BASE in its block/file-posix.c).
 WRITER_BYTE = 101
 FLOCK = struct.Struct("hhqqi4x")
+# The number of this system call on all architectures. Python has no function for it.
+PIDFD_GETFD = 438
 
 
 def sync(folder: Path) -> None:
@@ -109,19 +113,47 @@ def require(pool: Path, name: str) -> None:
     (pool / name / IDENTITY).stat()
 
 
+def open_data(pool: Path, name: str) -> int:
+    """Open the file of a volume past this node's cache. Then the node asks for no delegation either."""
+    try:
+        return os.open(pool / name / DATA, os.O_RDWR | os.O_DIRECT)
+    except OSError as error:
+        if error.errno != errno.EINVAL:
+            raise
+        return os.open(pool / name / DATA, os.O_RDWR)
+
+
+def is_readable(handle: int) -> bool:
+    """Whether an open file can be read. O_DIRECT may need a buffer that begins with a page."""
+    try:
+        os.preadv(handle, [mmap.mmap(-1, mmap.PAGESIZE)], 0)
+    except OSError:
+        return False
+    return True
+
+
+def is_cut_off(pool: Path, name: str, process: int, number: int) -> bool:
+    """Whether a process can't read a volume through its open file, although a new one can.
+
+    That tells lost locks from a full share, a quota or a failing disk of the server, which no restart would help.
+    """
+    with open(open_data(pool, name), "rb", buffering=0) as new, open(os.pidfd_open(process), "rb", 0) as owner:
+        if (borrowed := ctypes.CDLL(None, use_errno=True).syscall(PIDFD_GETFD, owner.fileno(), number, 0)) < 0:
+            raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+        try:
+            # The server may recover between two reads.
+            return not is_readable(borrowed) and is_readable(new.fileno()) and not is_readable(borrowed)
+        finally:
+            os.close(borrowed)
+
+
 def is_written(pool: Path, name: str) -> bool:
     """Whether a QEMU on any node may write to a volume.
 
     An NFS server doesn't know the locks of a node to which it has delegated the file, and makes only a writer wait
-    until it has the file back. With O_DIRECT, this node asks for no delegation itself.
+    until it has the file back.
     """
-    try:
-        number = os.open(pool / name / DATA, os.O_RDWR | os.O_DIRECT)
-    except OSError as error:
-        if error.errno != errno.EINVAL:
-            raise
-        number = os.open(pool / name / DATA, os.O_RDWR)
-    with open(number, "rb", buffering=0) as handle:
+    with open(open_data(pool, name), "rb", buffering=0) as handle:
         asked = FLOCK.pack(fcntl.F_WRLCK, os.SEEK_SET, WRITER_BYTE, 1, 0)
         return bool(FLOCK.unpack(fcntl.fcntl(handle, fcntl.F_OFD_GETLK, asked))[0] != fcntl.F_UNLCK)
 

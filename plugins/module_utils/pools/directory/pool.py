@@ -42,6 +42,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 
 STATUS_SECONDS = 5
 ANSWER_SECONDS = 60
+# A snapshot goes through all tables while the guest waits, and any volume may grow large. With these clusters, a table
+# covers 64 GiB instead of 512 MiB. A first write still takes only 32 KiB.
+SHAPE = "cluster_size=1M,extended_l2=on"
 
 
 @cache
@@ -113,7 +116,9 @@ class DirectoryPool(Pool):
         """Create the volume under another name, so that it is complete when it appears."""
         new = self.call(files.begin)
         try:
-            self.run("qemu-img", "create", "-f", "qcow2", self.place(new), str(-(-size // SECTOR) * SECTOR))
+            self.run(
+                "qemu-img", "create", "-f", "qcow2", "-o", SHAPE, self.place(new), str(-(-size // SECTOR) * SECTOR)
+            )
             self.rename(new, name)
         except PoolSilent:
             raise

@@ -41,7 +41,7 @@ class DirectoryVolume(QemuVolume):
     def _change(self, verb: str, *arguments: str) -> None:
         """Change the file with qemu-img, which refuses if anybody else has it."""
         self.close()
-        image = "driver=qcow2,file.filename=" + self.file.replace(",", ",,")
+        image = "driver=qcow2,l2-cache-size=1G,file.filename=" + self.file.replace(",", ",,")
         words = (image, *arguments) if verb == "resize" else (*arguments, image)
         self.pool.run("qemu-img", verb, "--image-opts", *words, seconds=WORK_SECONDS)
 

@@ -34,12 +34,16 @@ def lease_seconds(folder: str) -> int:
     return int(found[1]) if found else DEFAULT_LEASE_SECONDS
 
 
+def files_of(process: int, folder: str) -> dict[int, str]:
+    """Return the files below a folder that a process has open, by their numbers."""
+    found = {}
+    with suppress(OSError):
+        for number in os.listdir(PROC / f"{process}/fd"):
+            with suppress(OSError):
+                found[int(number)] = os.readlink(PROC / f"{process}/fd" / number)
+    return {number: file for number, file in found.items() if file.startswith(f"{folder}/")}
+
+
 def open_files(folder: str) -> set[str]:
     """Return the files below a folder that processes of this node have open."""
-    found = set()
-    for process in filter(str.isdigit, os.listdir(PROC)):
-        with suppress(OSError):
-            for number in os.listdir(PROC / process / "fd"):
-                with suppress(OSError):
-                    found.add(os.readlink(PROC / process / "fd" / number))
-    return {file for file in found if file.startswith(f"{folder}/")}
+    return {file for one in filter(str.isdigit, os.listdir(PROC)) for file in files_of(int(one), folder).values()}

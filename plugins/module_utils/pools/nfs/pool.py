@@ -9,6 +9,7 @@ Private to the collection.
 from __future__ import annotations
 
 from collections.abc import Callable
+from pathlib import PurePosixPath
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
@@ -22,6 +23,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Resource
 # A server looks for leases that have ended only now and then.
 LEASE_MARGIN_SECONDS = 60
 LOCK_POLL_SECONDS = 1
+# Pacemaker's monitor waits for it.
+PROBE_SECONDS = 20
 
 
 class NfsPool(DirectoryPool):
@@ -59,3 +62,10 @@ class NfsPool(DirectoryPool):
             raise VolumeBusy(
                 f"Image {self.name}/{name}: another machine still has it open after {seconds} s; end the QEMU there."
             )
+
+    def has_cut_off(self, process: int) -> bool:
+        """Once the server has dropped this node's locks, Linux fails all I/O through the files that had them."""
+        return any(
+            self.call(files.is_cut_off, PurePosixPath(file).parent.name, process, number, seconds=PROBE_SECONDS)
+            for number, file in client.files_of(process, self.folder).items()
+        )

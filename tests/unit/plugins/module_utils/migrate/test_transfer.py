@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from types import SimpleNamespace
+from xml.etree.ElementTree import canonicalize
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
@@ -190,4 +191,7 @@ def test_a_disk_that_has_left_ceph_leaves_the_cache_of_its_node_behind(nodes, so
     text = f"<domain>{other}<disk type='a'>\n<driver {{}}name='qemu'/>\n<source {source}/></disk>{other}</domain>"
     one = transfer.Transfer(journal.Record("web1", "node2"), SETTINGS)
     one._domain = nodes.guest
-    assert one._options(text.format(before), 0)[1][libvirt.VIR_MIGRATE_PARAM_DEST_XML] == text.format(after)
+    found = one._options(text.format(before), 0)[1][libvirt.VIR_MIGRATE_PARAM_DEST_XML]
+    assert canonicalize(found) == canonicalize(text.format(after))
+    found = one._options(text.format(before).replace("type='a'", "type='block' device='disk'"), 0)[1]
+    assert ("detect_zeroes" in found[libvirt.VIR_MIGRATE_PARAM_DEST_XML]) == source.startswith("dev=")

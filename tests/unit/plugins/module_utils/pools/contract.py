@@ -14,12 +14,14 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.image.nbd import served
+from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import STORED
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, UNFINISHED
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, Unsupported, VolumeBusy, VolumeMissing
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 MIB = 1 << 20
 NAME, OTHER, SIZE = "contract-1.disk0", "contract-2.disk0", 16 * MIB
+LARGE = 4 << 40
 OLD, NEW = random.Random(1).randbytes(MIB), random.Random(2).randbytes(MIB)
 
 
@@ -118,6 +120,30 @@ class Contract:
     def test_a_volume_occupies_at_least_its_data(self, pool: Pool) -> None:
         # LVM rounds its percentage. Ceph tells it by other means, slowly.
         assert 0.99 * MIB <= pool.occupied().get(NAME, MIB) <= SIZE
+
+    def test_a_volume_of_4_tib_takes_only_its_data_or_is_refused(self, pool: Pool) -> None:
+        if not pool.can.thin or pool.can is STORED:
+            with pytest.raises(ResourceError):
+                pool.create(OTHER, LARGE)
+            assert OTHER not in pool.volumes()
+            return
+        pool.create(OTHER, LARGE // 2)
+        places = (0, LARGE // 2 - MIB // 2, LARGE - MIB)
+        with pool.open(OTHER) as volume:
+            volume.grow(LARGE)
+        for at in places:
+            write(pool, OTHER, at, OLD)
+        with pool.open(OTHER) as volume:
+            volume.take_snapshot("a")
+        write(pool, OTHER, places[-1], NEW)
+        assert (read(pool, OTHER, places[-1], MIB), read(pool, OTHER, places[-1], MIB, "a")) == (NEW, OLD)
+        with pool.open(OTHER) as volume:
+            volume.roll_back("a")
+            volume.remove_snapshot("a")
+        with pool.open(OTHER, read_only=True) as volume:
+            data = b"".join(volume.read(*part) for part in volume.extents() if part[1] <= SIZE)
+            assert (volume.size(), pool.sizes()[OTHER], data.count(OLD)) == (LARGE, LARGE, len(places))
+        assert max(len(data), pool.occupied().get(OTHER, 0)) <= 2 * SIZE
 
     def test_it_grows_with_zeros_and_never_shrinks(self, pool: Pool) -> None:
         with pool.open(NAME) as volume:

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import os
+import subprocess
+from pathlib import Path
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.pools.directory import pool as directory
@@ -49,3 +51,25 @@ def test_the_files_of_others_stay(pool, tmp_path):
                 call(name)
     pool.remove("a")
     assert sorted(path.name for path in (tmp_path / "pool").rglob("*")) == ["cat.jpg", "old.qcow2", "photos"]
+
+
+@pytest.mark.parametrize(
+    ("shape", "gibibytes", "most"),
+    [(directory.SHAPE, 1024, 200), pytest.param("cluster_size=64K", 320, 2500, marks=pytest.mark.slow)],
+)
+def test_a_snapshot_of_a_full_disk_needs_few_requests(pool, monkeypatch, shape, gibibytes, most):
+    """The guest waits for each of them. Volumes of 1.2.0 have the small clusters."""
+    monkeypatch.setattr(directory, "SHAPE", shape)
+    pool.create("a", 512)
+    subprocess.run(
+        ["qemu-img", "resize", "-q", "--preallocation=metadata", pool.place("a"), f"{gibibytes}G"], check=True
+    )
+    run, log = pool.run, Path(pool.folder, "requests")
+    # A thread does each read, write and flush of the file.
+    trace = ("qemu-img", "--trace", f"thread_pool_submit*,file={log}", "snapshot")
+    pool.run = lambda *words, **more: run(*(trace + words[2:] if words[1] == "snapshot" else words), **more)
+    with pool.open("a") as volume:
+        for change in (volume.take_snapshot, volume.remove_snapshot):
+            change("one")
+            assert 16 < len(log.read_text().splitlines()) <= most
+            log.unlink()

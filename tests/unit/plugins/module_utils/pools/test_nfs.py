@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+import errno
 import fcntl
 import json
 import os
 import signal
 import subprocess
+from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.agent import processes, vm, volumes
 from ansible_collections.cairn.hci.plugins.module_utils.pools.directory import files
 from ansible_collections.cairn.hci.plugins.module_utils.pools.nfs import client, probe, settings, setup
 from ansible_collections.cairn.hci.plugins.module_utils.pools.nfs import pool as nfs
@@ -256,3 +259,29 @@ def test_the_open_files_of_this_node_are_found(tmp_path):
     with (tmp_path / "disk").open("w") as file:
         assert client.open_files(str(tmp_path)) == {file.name}
     assert not client.is_mounted("/proc")
+
+
+@pytest.mark.parametrize("failing", ["files with locks", "all files", "one read", "nothing"])
+def test_only_a_guest_whose_locks_the_server_has_dropped_is_ended(node, pool, monkeypatch, capsys, failing):
+    """Linux then fails all I/O through the files that had the locks. On a full share, no read fails."""
+    preadv, reads, done, is_ended = os.preadv, [], [], failing == "files with locks"
+
+    def read(handle, *more):
+        reads.append(handle)
+        has_locks = "OFDLCK" in Path(f"/proc/self/fdinfo/{handle}").read_text()
+        if {"files with locks": has_locks, "all files": True, "one read": len(reads) == 1}.get(failing):
+            raise OSError(errno.EIO, "Input/output error")
+        return preadv(handle, *more)
+
+    with open(pool.place(NAME), "r+b") as file:
+        fcntl.fcntl(file, fcntl.F_OFD_SETLK, files.FLOCK.pack(fcntl.F_RDLCK, os.SEEK_SET, files.WRITER_BYTE, 1, 0))
+        (client.PROC / str(os.getpid())).symlink_to(f"/proc/{os.getpid()}")
+        assert not pool.has_cut_off(os.getpid())
+        monkeypatch.setattr(os, "preadv", read)
+        monkeypatch.setattr(pool, "call", lambda function, *given, **_seconds: function(node.share, *given))
+        monkeypatch.setattr(volumes, "Storage", lambda: type("Storage", (dict,), {"declared": ["nas"]})(nas=pool))
+        monkeypatch.setattr(processes, "POOLS", node.root)
+        monkeypatch.setattr(vm, "end", lambda *_guest: done.append("end"))
+        monkeypatch.setattr(vm, "try_with", lambda *_guest: done.append("resume") or vm.SUCCESS)
+        assert (vm.resume("web1", os.getpid()), done) == ((1, ["end"]) if is_ended else (0, ["resume"]))
+    assert ("ocf-exit-reason:the server of the pool nas has dropped its locks" in capsys.readouterr().err) == is_ended
