@@ -597,7 +597,7 @@ verbs:
       - {name: vms, title: VMs, type: vms, help: The default is all that have a copy on the node below.}
       - {name: node, title: Away from, type: node, help: A node that is drained or lost.}
       - {name: to, title: To, type: node, help: "The default is the VM's vm_pair, or the node with the most room."}
-      - {name: copy_timeout, title: Seconds to wait for the copy of each VM, type: integer, default: 86400, advanced: true}
+      - {name: copy_timeout, title: Seconds to wait while nothing is copied, type: integer, default: 86400, advanced: true}
       - *lock
 
   - name: choose_copy

@@ -36,7 +36,9 @@ options:
         <<: *pair
         required: true
   wait:
-    description: Seconds to wait for the new copy of each VM. With V(0), all are begun at once, and none is waited for.
+    description:
+      - Seconds to wait for the new copy of a VM while nothing is copied.
+      - With V(0), all are begun at once, and none is waited for.
     type: int
     default: 86400
   by:

@@ -118,6 +118,13 @@ def signatures(path: str) -> list[str]:
     return sorted({entry["type"] for entry in found.get("signatures", [])})
 
 
+def sector_size(path: str) -> int:
+    """Return the bytes of the smallest write that a device takes; 0 if there is no such device."""
+    entry = Path(f"/sys/class/block/{kernel_name(path)}")
+    disk = entry.resolve().parent if (entry / "partition").exists() else entry
+    return int(sysfs_attribute(disk, "queue/logical_block_size") or 0)
+
+
 def describe(path: str) -> Object:
     """Describe a device and its content; `content` is a digest of that, see `disk.content`.
 
@@ -139,6 +146,7 @@ def describe(path: str) -> Object:
         "kernel": kernel,
         "aliases": aliases(str(kernel)),
         "size": int(sysfs_attribute(entry, "size") or 0) * 512,
+        "sector": sector_size(path),
         "type": disk_type(str(kernel), sysfs_attribute(disk, "queue/rotational") == "1"),
         "partitions": partitions,
         "holders": holders,

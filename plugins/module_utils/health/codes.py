@@ -72,6 +72,7 @@ CODES = {
     "pool": Kind(ERROR, "recovery/pools#a-pool-does-not-answer"),
     "pool_degraded": Kind(NOTICE, "recovery/pools#a-path-to-the-san-is-lost"),
     "pool_full": Kind(ERROR, "recovery/pools#a-pool-is-full"),
+    "pool_metadata": Kind(ERROR, "recovery/pools#the-metadata-of-a-pool-is-full"),
     "one_copy": Kind(WARNING, "recovery/mirrored#a-vm-has-only-one-copy"),
     "split_brain": Kind(ERROR, "recovery/mirrored#choose-a-copy"),
     "copies_differ": Kind(NOTICE, "recovery/mirrored#the-copies-are-compared"),

@@ -15,8 +15,8 @@ from dataclasses import dataclass
 from ansible_collections.cairn.hci.plugins.module_utils.health.codes import problem
 from ansible_collections.cairn.hci.plugins.module_utils.health.nodes import MAKE_ROOM
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Condition, Trouble
-from ansible_collections.cairn.hci.plugins.module_utils.problem import NOTICE, Problem
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import SCARCE_METADATA, Condition, Trouble
+from ansible_collections.cairn.hci.plugins.module_utils.problem import NOTICE, WARNING, Problem
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import human, natural
 
@@ -35,6 +35,7 @@ class SeenPool:
     errors: Mapping[str, str]  # why it does not answer, by node
     degraded: Mapping[str, str]  # what it lacks although it works, such as a path, by node
     troubles: Sequence[Object] = ()  # each has the fields of a Trouble
+    metadata: float = 0  # the part of it that is in use
 
     @property
     def title(self) -> str:
@@ -54,7 +55,8 @@ def seen_pools(reports: Mapping[str, Mapping[str, Object]]) -> list[SeenPool]:
         size, free = next(((one["size"], one["free"]) for one in own.values() if not one["error"]), (None, None))
         errors, lacks = ({node: one[key] for node, one in own.items() if one.get(key)} for key in ("error", "degraded"))
         troubles = [trouble for one in own.values() for trouble in one.get("troubles", ())]
-        found.append(SeenPool(name, kind, home, size, free, errors, lacks, troubles))
+        metadata = max(one.get("metadata", 0) for one in own.values())
+        found.append(SeenPool(name, kind, home, size, free, errors, lacks, troubles, metadata))
     return sorted(found, key=lambda pool: pool.name)
 
 
@@ -104,6 +106,17 @@ def _copy_problem(trouble: Trouble) -> Problem:
     return problem(code, f"{short} {more}", vm, short=short)
 
 
+def _metadata_problem(pool: SeenPool) -> Problem:
+    """Deleting needs metadata, too, so only growing helps once it is full."""
+    text, grow = (
+        f"The metadata of the pool {pool.title} is",
+        "run site.yml, and if that doesn't help, add a device first.",
+    )
+    if pool.metadata >= FULL:
+        return problem("pool_metadata", f"{text} full, so its VMs wait; {grow}", pool.title)
+    return problem("pool_metadata", f"{text} nearly full; delete snapshots, or {grow}", pool.title, level=WARNING)
+
+
 def pool_problems(pools: Iterable[SeenPool]) -> Iterator[Problem]:
     """The VMs that lack a copy, and the pools that are silent, degraded or full. Thick volumes have all their room."""
     pools = list(pools)
@@ -114,7 +127,9 @@ def pool_problems(pools: Iterable[SeenPool]) -> Iterator[Problem]:
             yield problem("pool", f"{short} {next(iter(pool.errors.values()), '')}", pool.title, short=short)
         for node, lack in pool.degraded.items():
             yield problem("pool_degraded", f"The pool {pool.name} on {node}: {lack.rstrip('.')}.", node)
-        if pool.size and pool.free is not None and CAPABILITIES[pool.kind].thin:
+        if pool.metadata >= SCARCE_METADATA:
+            yield _metadata_problem(pool)
+        if pool.metadata < FULL and pool.size and pool.free is not None and CAPABILITIES[pool.kind].thin:
             if (used := 1 - pool.free / pool.size) >= FULL:
                 yield problem("pool_full", f"The pool {pool.title} is full, so its VMs wait; {MAKE_ROOM}", pool.title)
             elif used >= NEARLY_FULL:

@@ -116,25 +116,34 @@ class VmCopies(Resource):
 
     @staticmethod
     def await_copies(vm: str, seconds: int) -> None:
-        """Wait until both copies of all volumes are current. A node that makes no copy at all fails sooner."""
+        """Wait until both copies of all volumes are current, or their nodes have fetched nothing for `seconds`.
+
+        A node that makes no copy at all fails sooner.
+        """
         tell(f"{vm}: waiting for its second copy")
         made_by = time.monotonic() + moving.SERVICE_SECONDS
+        whole, behind = False, 0
 
-        def is_whole() -> bool:
+        def goes_on() -> bool:
+            nonlocal whole, behind
             try:
-                volumes = moving.volumes_of(table.read(), vm)
+                volumes = moving.volumes_of(contents := table.read(), vm)
             except StoreSilent:
                 return False
             blank = sorted({node for one in volumes for node in one.record.pair if not one.made.get(node)})
             if blank and time.monotonic() > made_by:
                 raise ResourceError(f"{blank[0]} makes no copy of {vm}; see 'journalctl -u cairn-mirrored' there.")
-            return all(one.record.is_whole for one in volumes)
+            whole = all(one.record.is_whole for one in volumes)
+            now = sum(contents.behind.get((one.pool, node), 0) for one in volumes for node in one.record.pair)
+            before, behind = behind, now
+            return whole or 0 < now < before
 
-        if not wait(is_whole, seconds, pause=PAUSE_SECONDS):
-            raise ResourceError(
-                f"The second copy of {vm} is not complete after {seconds} s. It goes on; playbooks/status.yml shows "
-                "how far it is."
-            )
+        while not whole:
+            if not wait(goes_on, seconds, pause=PAUSE_SECONDS):
+                raise ResourceError(
+                    f"The second copy of {vm} has made no progress for {seconds} s. DRBD keeps trying; "
+                    "playbooks/status.yml shows how far it is."
+                )
 
 
 def _own_copies(vm: str) -> list[LocalCopy]:

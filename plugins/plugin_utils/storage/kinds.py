@@ -13,6 +13,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from fnmatch import fnmatchcase
 from itertools import combinations
+from statistics import mode
 
 from ansible_collections.cairn.hci.plugins.module_utils.disk import eligibility
 from ansible_collections.cairn.hci.plugins.module_utils.pools.local.setup import Survey, doomed
@@ -34,6 +35,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import DEF
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.checks import affinities, exposed_pools
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import STORAGE, levels, protected
 from ansible_collections.cairn.hci.plugins.plugin_utils.storage.growth import growth
+from ansible_collections.cairn.hci.plugins.plugin_utils.storage.pairs import sectors_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import (
     disk_pools,
@@ -254,6 +256,22 @@ def check_own_devices(inventory: Inventory, problems: Problems) -> None:
             say = problems.warn if name in node.pool_reports else problems.add
             for sentence in _unusable(name, node.pools[name], described[name]):
                 say(node.name, sentence)
+    for name in (name for name, can in inventory.storage_pools.items() if can.paired):
+        _check_sectors(inventory, name, problems)
+
+
+def _check_sectors(inventory: Inventory, pool: str, problems: Problems) -> None:
+    """Refuse a node whose sectors differ from those of the others. DRBD would drop the copy with the larger ones."""
+    sectors = sectors_of(inventory, pool)
+    members = [name for name in sectors if pool in inventory.nodes[name].pool_reports]
+    usual = mode([sectors[name] for name in members or sectors] or [0])
+    for name, size in sectors.items():
+        if size != usual and (name in members or size not in map(sectors.get, members)):
+            text = (
+                f"{POOLS}.{pool}.devices have sectors of {size} bytes, but those of other nodes have {usual}, and a "
+                "pair of both kinds keeps losing a copy; format them alike, or give such nodes a pool of their own."
+            )
+            (problems.warn if name in members else problems.add)(name, mistake(f"{POOLS}.{pool}.devices", text))
 
 
 def _unusable(name: str, settings: Object, described: Object) -> list[str]:
@@ -270,7 +288,8 @@ def _unusable(name: str, settings: Object, described: Object) -> list[str]:
     # Only LVM, which may not be installed yet, tells whether a disk in no group is left from an interrupted run.
     unfinished = {one["path"] for one in new if one["lvm"] and not groups[one["path"]]}
     try:
-        doomed(Survey(new=new, unfinished=unfinished), {"name": name, "wipe": settings["wipe"] or []})
+        sector = next((one.get("sector", 0) for one in described["devices"] if one not in others), 0)
+        doomed(Survey(new=new, unfinished=unfinished, sector=sector), {"name": name, "wipe": settings["wipe"] or []})
     except ResourceError as error:
         return [mistake(variable, one.text) for one in error.problems()]
     return []

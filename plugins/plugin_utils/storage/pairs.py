@@ -13,6 +13,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Sequence
 
+from ansible_collections.cairn.hci.plugins.module_utils.disk import eligibility
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
@@ -33,6 +34,13 @@ def memory_of(vm: Machine) -> int:
     return parse_size(vm.get("vm_memory")) + overhead(len(written_disks(vm)))
 
 
+def sectors_of(inventory: Inventory, pool: str) -> dict[str, int]:
+    """The sector size of each node's devices for a pool, where that is known."""
+    described = {name: (node.facts or {}).get("pool_devices", {}).get(pool) for name, node in inventory.nodes.items()}
+    devices = ((name, one) for name, own in described.items() if own for one in own["devices"])
+    return {name: one["sector"] for name, one in devices if one.get("sector") and not eligibility.passed_over(one)}
+
+
 class Pairs:
     """`nodes` has the pair of each VM: first the node that works on its disks, on which a new VM also starts.
 
@@ -50,6 +58,8 @@ class Pairs:
         self.single: set[str] = set()
         if not any(can.paired for can in inventory.storage_pools.values()):
             return
+        sectors = {pool: sectors_of(inventory, pool) for pool, can in inventory.storage_pools.items() if can.paired}
+        self.mixed = {pool: sizes for pool, sizes in sectors.items() if len(set(sizes.values())) > 1}
         self.size = {room.name: max(room.memory, 1) for room in rooms()}
         # What the VMs that run now take, and those that get their pairs.
         self.used = Counter[str]()
@@ -129,9 +139,13 @@ class Pairs:
                 "storage_pools of another node, or allow more in vm_nodes.",
             )
         else:
-            first = first or (wanted[0] if wanted else min(nodes, key=lambda name: self.rank_first(vm, name)))
-            others = (name for name in nodes if name != first)
-            self.take(vm, first, min(others, key=lambda name: self.rank_second(vm, first, name)), able)
+            fitting = [name for name in nodes if not self.mixed or self.partners(vm, name, nodes)] or nodes
+            first = first or (wanted[0] if wanted else min(fitting, key=lambda name: self.rank_first(vm, name)))
+            if others := self.partners(vm, first, nodes):
+                self.take(vm, first, min(others, key=lambda name: self.rank_second(vm, first, name)), able)
+            else:
+                text = f"none of its other nodes has the same sector size as {first}, so it would keep losing a copy"
+                yield mistake("vm_pair", f"vm_pair: {text}; name two nodes whose devices are formatted alike.")
 
     def report(self, node: str, pool: str) -> Object:
         """What a node says of a pool; nothing if it has yet to set it up."""
@@ -146,6 +160,13 @@ class Pairs:
             size, free = (room["size"], room["free"]) if room.get("size") else [self.all_new.get(pool) or 1] * 2
             shares.append(1 - (free - self.added[pool][node] - self.growth[pool][vm.name]) / size)
         return float(max(shares))
+
+    def partners(self, vm: Machine, node: str, nodes: Sequence[str]) -> list[str]:
+        """Those other nodes that are not known to have another sector size. The pool refuses any other pair."""
+        found = [name for name in nodes if name != node]
+        for sectors in (self.mixed[pool] for pool in paired_pools(vm, self.inventory) & self.mixed.keys()):
+            found = [name for name in found if len({sectors.get(name), sectors.get(node)} - {None}) < 2]
+        return found
 
     def rank_first(self, vm: Machine, node: str) -> tuple[object, ...]:
         """Order the nodes on which a VM could start: by its wishes, by the room for failovers, by how full they are."""
@@ -171,7 +192,8 @@ class Pairs:
     def take(self, vm: Machine, first: str, second: str, able: list[str]) -> None:
         """Note the pair of a VM, and what it takes of both nodes."""
         there = frozenset(self.inventory.nodes.keys() & {first, second})
-        self.nodes[vm.name], self.able[vm.name] = [first, second], frozenset(able)
+        self.nodes[vm.name] = [first, second]
+        self.able[vm.name] = frozenset(able).intersection([first, second, *self.partners(vm, first, able)])
         self.holders.nodes[vm.name] = first
         self.holders.among[vm.name] = there if protected(vm, self.inventory) else frozenset([first])
         self.holders.labels.update(self.holders.places(vm, first))

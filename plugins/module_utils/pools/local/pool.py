@@ -24,7 +24,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.pool import (
     new_identity,
     whole_extents,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Status
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import SCARCE_METADATA, Status
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 KIND = "local"
@@ -49,7 +49,7 @@ class LocalPool(LvmPool):
 
     def status(self) -> Status:
         """Return its room."""
-        return Status(*thin.room(self.group, self.name))
+        return thin.room(self.group, self.name)
 
     def create(self, name: str, size: int) -> None:
         """Create a thin volume."""
@@ -57,6 +57,15 @@ class LocalPool(LvmPool):
             self.check_free(name)
             options = ("--virtualsize", f"{whole_extents(size)}b", "--addtag", new_identity(), "--wipesignatures", "n")
             group.run("lvcreate", "--name", names.logical_name(name), *options, "--thin", group.path(thin.THIN))
+
+    def make_room_for_snapshot(self, group: Group) -> None:
+        """Raise ResourceError if the writes after a snapshot could fill the metadata, which would stop all VMs."""
+        thin.grow_metadata(group)
+        if (used := self.status().metadata) >= SCARCE_METADATA:
+            raise ResourceError(
+                f"The pool {self.name} takes no more snapshots, because {used:.0%} of its metadata is in use; delete "
+                "some, or add a device and run site.yml."
+            )
 
     def settled(self, group: Group, name: str) -> Logical:
         """Return the logical volume of a volume, after finishing or undoing a rollback that was interrupted."""
@@ -160,6 +169,7 @@ class LocalVolume(LvmVolume):
             one, taken = self.pool.settled(group, self.name), self.snapshots()
             if name in taken:
                 raise ResourceError(f"{self.path} already has a snapshot {name}; choose another name.")
+            self.pool.make_room_for_snapshot(group)
             number = max([time.time_ns() // 10**6, *(number + 1 for number in taken.values())])
             options = ("--name", f"{SNAPSHOT}{one.identity}.{number}", "--addtag", NAME_TAG + name)
             group.run("lvcreate", "--snapshot", "--permission", "r", *options, group.path(one.name))

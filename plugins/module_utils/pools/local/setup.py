@@ -41,6 +41,7 @@ class Survey:
     kept: dict[str, members.Member] = field(default_factory=dict)
     new: list[Object] = field(default_factory=list)
     unfinished: set[str] = field(default_factory=set)
+    sector: int = 0  # of the devices that are kept
 
 
 def survey(group: Group, item: Object, tag: str) -> Survey:
@@ -49,7 +50,7 @@ def survey(group: Group, item: Object, tag: str) -> Survey:
     for device in attachment.candidates(item["devices"], f"storage_pools.{item['name']}.devices"):
         member = members.inspect(group, device["path"]) if device["lvm"] else None
         if member and member.group == group.name and tag in member.tags:
-            found.kept[device["path"]] = member
+            found.kept[device["path"]], found.sector = member, device["sector"]
         elif doubt := eligibility.passed_over(device):
             warn(f"{device['path']} {doubt}, so it is left alone; only its full name selects it.")
         else:
@@ -70,6 +71,7 @@ def doomed(found: Survey, item: Object) -> list[str]:
             problems += error.problems(item["name"])
     if problems:
         raise Refusal(problems)
+    members.check_sectors(found.new, found.sector, f"{variable}.devices")
     return erased
 
 
@@ -87,19 +89,20 @@ def is_complete(group: Group) -> bool:
 
 
 def fill(group: Group) -> None:
-    """Give all room of a group to its thin pool."""
-    (row,) = group.report("vgs", ("vg_size", "vg_free"), group.name)
-    size, path = int(row["vg_size"]), group.path(thin.THIN)
-    if thin.THIN not in group.logicals():
-        chunk = thin.chunk_for(size)
-        shape = ("--chunksize", f"{chunk}b", "--poolmetadatasize", f"{thin.metadata_for(size, chunk)}b")
-        conduct = ("--zero", "y", "--discards", "passdown")
-        group.run("lvcreate", "--type", "thin-pool", "--extents", "100%FREE", *shape, *conduct, "--name", path)
-    elif int(row["vg_free"]) >= members.LEAST_GROWTH:
-        (pool,) = group.report("lvs", ("chunk_size", "lv_metadata_size"), path)
-        if (need := thin.metadata_for(size, int(pool["chunk_size"]))) > int(pool["lv_metadata_size"]):
-            group.run("lvextend", "--poolmetadatasize", f"{need}b", path)
-        group.run("lvextend", "--extents", "+100%FREE", path)
+    """Give the room of a group to its thin pool, but for that into which the metadata can grow."""
+    path = group.path(thin.THIN)
+    if thin.THIN in group.logicals():
+        thin.grow_metadata(group)
+        if more := thin.wanted_growth(group)[1]:
+            group.run("lvextend", "--size", f"+{more}b", path)
+    else:
+        (row,) = group.report("vgs", ("vg_size", "vg_free"), group.name)
+        chunk = thin.chunk_for(size := int(row["vg_size"]))
+        metadata, data = thin.growth(size, int(row["vg_free"]), chunk, 0, 0)
+        if not data:
+            raise ResourceError(f"The volume group {group.name} is too small for a pool; add a device.")
+        shape = ("--size", f"{data}b", "--chunksize", f"{chunk}b", "--poolmetadatasize", f"{metadata}b")
+        group.run("lvcreate", "--type", "thin-pool", *shape, "--zero", "y", "--discards", "passdown", "--name", path)
     if not is_complete(group):
         # A full pool answers ENOSPC at once, and QEMU pauses the VM. lvcreate does not take this option.
         group.run("lvchange", "--errorwhenfull", "y", path)
@@ -122,7 +125,7 @@ class LocalPools(Resource):
         for item in wanted or []:
             name, group = item["name"], LocalPool(item["name"], item).group
             self.surveys[name] = own = survey(group, item, self.tag)
-            rows = group.report("vgs", ("vg_tags", "vg_free", "pv_count"), "--select", f"vg_name={group.name}")
+            rows = group.report("vgs", ("vg_tags", "pv_count"), "--select", f"vg_name={group.name}")
             if len(rows) > 1 or (rows and self.tag not in rows[0]["vg_tags"].split(",")):
                 raise ResourceError(
                     f"storage_pools.{name}: this node has another volume group {group.name}; rename it or the pool."
@@ -133,7 +136,7 @@ class LocalPools(Resource):
                 if int(row["pv_count"]) > len(own.kept):
                     warn(f"The pool {name} has devices that are missing or not declared; see 'pvs'.")
                 size = group.logicals()[thin.THIN].size if is_complete(group) else None
-                unused = int(row["vg_free"]) >= members.LEAST_GROWTH or any(one.grown for one in own.kept.values())
+                unused = not size or any(thin.wanted_growth(group)) or any(one.grown for one in own.kept.values())
                 found[name] = {"name": name, "devices": list(own.kept), "size": size, "unused": unused}
         return found
 
@@ -161,7 +164,7 @@ class LocalPools(Resource):
         if own.new:
             after = [*own.kept, *(device["path"] for device in own.new)]
             changes.append(Change("devices", list(own.kept) or None, after, "grow" if current else "create"))
-        elif current and (current["unused"] or not current["size"]):
+        elif current and current["unused"]:
             changes.append(Change("unused", True, False, "grow"))
         return changes
 

@@ -17,9 +17,10 @@ from xml.etree import ElementTree
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import CommandFailed
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.group import Group, run
+from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.members import LEAST_GROWTH
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.names import OWN
-from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.pool import whole_extents
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import PoolSilent
+from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.pool import EXTENT, whole_extents
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import PoolSilent, Status
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
 
 THIN = OWN + "pool"
@@ -27,6 +28,9 @@ SECTOR, SMALLEST_CHUNK = 512, 64 << 10
 # lvmthin(7): a chunk takes 64 bytes of metadata. As much again is for snapshots.
 METADATA_PER_CHUNK = 128
 LEAST_METADATA, MOST_METADATA = 16 * MIB, 16_128 * MIB
+# The metadata doubles when so much of it is in use. A group keeps the room for it to grow to so many times its size.
+GROW_AT = 0.5
+HEADROOM = 4
 # The steps in which the data of a volume is located.
 GRAIN = MIB
 
@@ -44,15 +48,43 @@ def metadata_for(size: int, chunk: int) -> int:
     return min(MOST_METADATA, max(LEAST_METADATA, whole_extents(size // chunk * METADATA_PER_CHUNK)))
 
 
-def room(group: Group, pool: str) -> tuple[int, int]:
-    """Return the size of a thin pool and its free bytes: none if its metadata is full, which makes it read-only."""
+def kept_free(size: int, chunk: int, metadata: int) -> int:
+    """Return the bytes of a group that the data doesn't get. LVM has a spare for repairs, as large as the metadata."""
+    return 2 * max(0, min(MOST_METADATA, max(HEADROOM * metadata_for(size, chunk), 2 * metadata)) - metadata)
+
+
+def growth(size: int, free: int, chunk: int, metadata: int, used: float) -> tuple[int, int]:
+    """Return the bytes by which metadata and data should grow, in a group of `size` of which `free` is unused. Pure."""
+    wanted = max(metadata_for(size, chunk), min(MOST_METADATA, 2 * metadata) if used >= GROW_AT else 0)
+    more = max(0, min(wanted - metadata, free // 2 // EXTENT * EXTENT))
+    rest = free - 2 * more - kept_free(size, chunk, metadata + more)
+    return more, rest - rest % max(chunk, EXTENT) if rest >= LEAST_GROWTH else 0
+
+
+def wanted_growth(group: Group) -> tuple[int, int]:
+    """Return the same for the thin pool of a group."""
+    columns = ("vg_size", "vg_free", "chunk_size", "lv_metadata_size")
+    (row,) = group.report("lvs", (*columns, "metadata_percent"), group.path(THIN))
+    size, free, chunk, metadata = (int(row[column]) for column in columns)
+    return growth(size, free, chunk, metadata, float(row["metadata_percent"] or 0) / 100)
+
+
+def grow_metadata(group: Group) -> None:
+    """Give the metadata the room that it needs, as far as the group has it. Hold the group's lock."""
+    if more := wanted_growth(group)[0]:
+        group.run("lvextend", "--poolmetadatasize", f"+{more}b", group.path(THIN))
+
+
+def room(group: Group, pool: str) -> Status:
+    """Return the room of a thin pool: none if its metadata is full, which makes it read-only."""
     columns = ("lv_size", "data_percent", "metadata_percent", "lv_health_status")
     (row,) = group.report("lvs", columns, group.path(THIN))
     if not row["data_percent"] or row["lv_health_status"] in {"partial", "failed"}:
         state = row["lv_health_status"] or "inactive"
         raise PoolSilent(f"The pool {pool} is {state} on this node; see 'lvs -a {group.name}'.")
     size = int(row["lv_size"])
-    return size, 0 if row["lv_health_status"] else int(size * (100 - float(row["data_percent"])) / 100)
+    free = 0 if row["lv_health_status"] else int(size * (100 - float(row["data_percent"])) / 100)
+    return Status(size, free, metadata=float(row["metadata_percent"]) / 100)
 
 
 def mapped(dump: IO[bytes], size: int) -> Iterator[tuple[int, int]]:

@@ -13,7 +13,7 @@ from dataclasses import dataclass, replace
 
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.group import Group
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.pool import EXTENT, each, whole_extents
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
 
 # It begins the UUID of our physical volumes, so that one in no group is known as the work of an interrupted run.
@@ -49,6 +49,16 @@ def inspect(group: Group, path: str) -> Member | None:
         own = row["pv_uuid"].startswith(OURS), row["vg_name"], row["vg_uuid"], tuple(row["vg_tags"].split(","))
         return Member(*own, int(row["pv_count"]), unused >= LEAST_GROWTH)
     return None
+
+
+def check_sectors(new: list[Object], sector: int, variable: str) -> None:
+    """Raise ResourceError unless devices fit each other, and a group with this `sector` (0 for a new one). Pure."""
+    for device in new:
+        if device.get("sector") != (usual := sector or new[0].get("sector")):
+            raise ResourceError(
+                f"{variable}: {device['path']} has sectors of {device['sector']} bytes, but the pool's other devices "
+                f"have {usual}, and LVM can't mix them; format it alike, or give it a pool of its own."
+            )
 
 
 def add(group: Group, devices: list[Object], exists: bool, tags: list[str], *options: str) -> None:

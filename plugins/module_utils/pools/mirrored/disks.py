@@ -10,16 +10,18 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager, suppress
+from dataclasses import replace
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.config_file import write_atomically
+from ansible_collections.cairn.hci.plugins.module_utils.disk import block_device
 from ansible_collections.cairn.hci.plugins.module_utils.pools.local import thin
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import names
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.group import Group, locked
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import drbd
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.copy import DATA, METADATA, LocalCopy
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.table import Entry
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import PoolSilent
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import PoolSilent, Status
 
 # The part of a thin pool that is promised to nobody. It hands out whole chunks, and takes them back with a delay.
 RESERVE = 0.01
@@ -50,17 +52,17 @@ class Disks:
         with locked(self.group.name) as lock:
             yield self.group.under(lock)
 
-    def usage(self) -> tuple[int, dict[str, int]]:
-        """Return the bytes that the pool may promise, and the size of each logical volume. Raise PoolSilent."""
-        size, _free = thin.room(self.group, self.pool)
-        sizes = {name: one.size for name, one in self.group.logicals().items() if name != thin.THIN}
-        return int(size * (1 - RESERVE)), sizes
+    def status(self, known: Collection[str] = ()) -> Status:
+        """Return the bytes that the pool may promise. Each logical volume takes its size, unless its ID is `known`."""
+        found = thin.room(self.group, self.pool)
+        own = {thin.THIN, *(prefix + identity for identity in known for prefix in (DATA, METADATA))}
+        size = int(found.size * (1 - RESERVE))
+        taken = sum(one.size for name, one in self.group.logicals().items() if name not in own)
+        return replace(found, size=size, free=max(0, size - taken))
 
-    def room(self, known: Collection[str]) -> int:
-        """Return the bytes that the copies may take. A logical volume that belongs to no `known` ID takes some away."""
-        room, sizes = self.usage()
-        own = {prefix + identity for identity in known for prefix in (DATA, METADATA)}
-        return max(0, room - sum(size for name, size in sizes.items() if name not in own))
+    def sector(self) -> int:
+        """Return the bytes of the smallest write that the pool's devices take; 0 if it is not active."""
+        return block_device.sector_size(str(self.group.device(f"{thin.THIN}_tdata")))
 
     def has(self, copy: LocalCopy) -> bool:
         """Whether a copy exists. Raise PoolSilent if that can't be known. This object asks LVM only once."""

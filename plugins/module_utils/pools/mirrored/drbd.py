@@ -11,7 +11,7 @@ Private to the collection.
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import CommandFailed, wait
@@ -32,6 +32,8 @@ DISKLESS, INCONSISTENT = "Diskless", "Inconsistent"
 STANDALONE, CONNECTED = "StandAlone", "Connected"
 # The peer's role in all states but those of an established connection.
 UNKNOWN_ROLE = "Unknown"
+# Ten times a second, a resync asks for at most half of so many pages. That makes 781 MiB/s.
+BUFFERS = 40000
 
 DISK_OPTIONS = (
     "--fencing=resource-and-stonith",
@@ -52,7 +54,7 @@ NET_OPTIONS = (
     "--ping-int=2",
     "--ping-timeout=30",
     "--connect-int=7",
-    "--max-buffers=8000",
+    f"--max-buffers={BUFFERS}",
     "--max-epoch-size=8000",
     "--cram-hmac-alg=sha256",
     "--verify-alg=sha256",
@@ -72,6 +74,7 @@ class State:
     disk: str = DISKLESS
     peer_disk: str = "DUnknown"
     frozen: bool = False
+    paused: bool = False  # this node holds its resync back
 
     @property
     def primary(self) -> bool:
@@ -82,6 +85,11 @@ class State:
     def peer_primary(self) -> bool:
         """Whether the peer is connected, and can open its own."""
         return self.peer_role == "Primary"
+
+    @property
+    def is_fetching(self) -> bool:
+        """Whether it is the target of a resync."""
+        return self.connection in ("SyncTarget", "PausedSyncT")
 
     @property
     def connected(self) -> bool:
@@ -96,6 +104,7 @@ class Link:
     own: str
     peer: str
     two_primaries: bool = False
+    buffers: int = field(default=BUFFERS, compare=False)
 
 
 def device(number: int) -> Path:
@@ -121,10 +130,11 @@ def metadata_for(size: int) -> int:
 def parse_states(text: str) -> dict[int, State]:
     """Return the state of each of our devices, from /proc/drbd. Pure."""
     found = {}
-    for line in re.finditer(r"(?m)^ *(\d+): cs:(\w+)(?: ro:(\w+)/(\w+) ds:(\w+)/(\w+) . (.))?", text):
-        number, connection, role, peer_role, disk, peer_disk, flag = line.groups()
+    for line in re.finditer(r"(?m)^ *(\d+): cs:(\w+)(?: ro:(\w+)/(\w+) ds:(\w+)/(\w+) . (.)..(.))?", text):
+        number, connection, role, peer_role, disk, peer_disk, frozen, paused = line.groups()
         if int(number) in NUMBERS:
-            found[int(number)] = State(connection, role, peer_role, disk, peer_disk, flag == "s") if role else State()
+            flags = frozen == "s", paused == "u"
+            found[int(number)] = State(connection, role, peer_role, disk, peer_disk, *flags) if role else State()
     return found
 
 
@@ -143,7 +153,8 @@ def parse_links(text: str) -> dict[int, Link]:
         }
         if len(ends) == 2:
             both = re.search(r"allow-two-primaries\s+yes", body)
-            found[int(number)] = Link(ends["this"], ends["remote"], both is not None)
+            buffers = re.search(r"max-buffers\s+(\d+)", body)
+            found[int(number)] = Link(ends["this"], ends["remote"], both is not None, int(buffers[1]) if buffers else 0)
     return found
 
 
@@ -244,6 +255,11 @@ def disconnect(link: Link) -> None:
 def allow_two_primaries(link: Link, allowed: bool) -> None:
     """Allow or forbid a second primary. A peer that is connected follows."""
     setup("net-options", link.own, link.peer, f"--allow-two-primaries={'yes' if allowed else 'no'}")
+
+
+def raise_buffers(link: Link) -> None:
+    """Give a connection the buffers of a new one. It stays connected."""
+    setup("net-options", link.own, link.peer, f"--max-buffers={BUFFERS}")
 
 
 def fail_requests(number: int) -> None:

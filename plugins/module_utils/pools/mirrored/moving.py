@@ -61,6 +61,7 @@ def ask(contents: Contents, vm: str, pair: Sequence[str]) -> None:
     volumes = [one for one in volumes_of(contents, vm) if set(one.record.pair) != set(pair)]
     exchanges, needs = [_exchange(one, pair) for one in volumes], Counter[tuple[str, str]]()
     for entry, exchange in zip(volumes, exchanges, strict=True):
+        pairing.check_sectors(contents, entry.pool, pair, vm)
         for node in set(exchange.values()) - entry.made.keys():
             needs[entry.pool, node] += table.cost(entry.reserved)
     for (pool, node), need in needs.items():

@@ -25,6 +25,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import (
     drbd,
     handler,
     moving,
+    resyncing,
     rules,
     table,
 )
@@ -110,7 +111,8 @@ class Node:
         for name in pools:
             if sweep or not contents.rooms.get((name, self.name)):
                 self.is_busy = True
-                self.attempt(name, partial(self.report_room, disks[name], contents))
+                self.attempt(name, partial(self.report, disks[name], contents))
+        self.attempt("resyncs", partial(resyncing.pace, links))
         self.attempt("verification", partial(self.verifier.step, own, pools))
         self.is_busy |= bool(self.verifier.progress)
         return contents
@@ -135,14 +137,22 @@ class Node:
             and rules.tended(record, copy.view_of(state, link)) is None
         )
 
-    def report_room(self, disks: Disks, contents: Contents) -> None:
-        """Tell the other nodes how much room this one has. A pool that can't be read has none."""
-        key, room = (disks.pool, self.name), 0
+    def report(self, disks: Disks, contents: Contents) -> None:
+        """Tell the other nodes of this one's room, sectors and resyncs. A pool that can't be read has no room."""
+        own = [one for one in contents.entries.values() if self.name in one.made]
+        key, fetching = (disks.pool, self.name), resyncing.fetching()
+        behind = sum(fetching.get(one.number, 0) for one in own if one.pool == disks.pool)
+        figures = {table.ROOM: 0, table.SECTOR: disks.sector(), table.BEHIND: behind}
+
+        def note(now: Contents) -> None:
+            for kind, figure in figures.items():
+                now.figures()[kind][key] = figure
+
         try:
-            room = disks.room({one.identity for one in contents.entries.values() if self.name in one.made})
+            figures[table.ROOM] = disks.status({one.identity for one in own}).free
         finally:
-            if contents.rooms.get(key) != room:
-                table.amend(lambda now: now.rooms.update({key: room}))
+            if any(contents.figures()[kind].get(key) != figure for kind, figure in figures.items()):
+                table.amend(note)
 
     def follow(self, copy: LocalCopy, disks: Disks, link: drbd.Link | None) -> None:
         """Take the next steps for one copy."""

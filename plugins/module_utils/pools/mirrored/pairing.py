@@ -58,6 +58,7 @@ def assign(contents: Contents, pool: str, vm: str, pair: tuple[str, ...]) -> Non
     """Note the pair of a VM that has no volumes yet."""
     _check_same(contents, pool, vm, pair, f"{vm} should be on")
     if not volumes_of(contents, pool, vm):
+        check_sectors(contents, pool, pair, vm)
         contents.assigned[pool, vm] = pair
 
 
@@ -79,14 +80,14 @@ def is_reported(contents: Contents, pool: str, name: str, node: str, peers: Coll
 
 
 def choose(contents: Contents, pool: str, name: str, node: str, peers: Collection[str]) -> tuple[str, str]:
-    """Return this node and its peer for a new volume: that of its VM, or else the node with the most room."""
+    """Return this node and its peer for a new volume: that of its VM, or else the fitting node with the most room."""
     pair = _known(contents, pool, name)
     if pair and node not in pair:
         raise Elsewhere(f"{pool}/{name} belongs on {' and '.join(pair)}; run this on one of them.")
     others = sorted(set(pair or peers) - {node})
     if not others:
         raise ResourceError(f"{pool}/{name} needs two nodes, but only {node} has the pool; add it to another one.")
-    return node, max(others, key=lambda other: contents.free(pool, other))
+    return node, max(others, key=lambda other: (is_alike(contents, pool, (node, other)), contents.free(pool, other)))
 
 
 def check_room(contents: Contents, pool: str, nodes: Collection[str], need: int, what: str) -> None:
@@ -99,6 +100,21 @@ def check_room(contents: Contents, pool: str, nodes: Collection[str], need: int,
                 f"{what} takes {human(need)}, but the pool {pool} can take only {human(free)} more on {node}; delete "
                 "disks, empty the trash, or give it more room."
             )
+
+
+def is_alike(contents: Contents, pool: str, pair: Sequence[str]) -> bool:
+    """Whether two nodes have the same sector size, as far as they have reported it."""
+    return len({contents.sectors.get((pool, node), 0) for node in pair} - {0}) < 2
+
+
+def check_sectors(contents: Contents, pool: str, pair: Sequence[str], what: str) -> None:
+    """Raise ResourceError unless they have. DRBD passes each write on as it is, and drops the disk that refuses it."""
+    if not is_alike(contents, pool, pair):
+        sizes = " and ".join(f"{contents.sectors[pool, node]} bytes on {node}" for node in pair)
+        raise ResourceError(
+            f"{what} would keep losing a copy, because the pool {pool} has sectors of {sizes}; choose two nodes "
+            "whose devices are formatted alike."
+        )
 
 
 def check_free(contents: Contents, pool: str, name: str) -> None:

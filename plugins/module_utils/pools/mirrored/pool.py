@@ -102,8 +102,7 @@ class MirroredPool(Pool):
 
     def status(self) -> Status:
         """Return this node's room. Each copy counts with all of its size."""
-        room, sizes = self.disks.usage()
-        return Status(room, max(0, room - sum(sizes.values())))
+        return self.disks.status()
 
     def volumes(self) -> dict[str, str]:
         """Return the ID of each volume by name."""
@@ -154,6 +153,7 @@ class MirroredPool(Pool):
             pairing.check_free(contents, self.name, name)
             pair = pairing.choose(contents, self.name, name, self.node, self.peers)
             pairing.check_room(contents, self.name, pair, table.cost(size), f"{self.name}/{name}")
+            pairing.check_sectors(contents, self.name, pair, f"{self.name}/{name}")
             record = rules.Record.first(*pair)
             own = pairing.free_number(contents), identity, self.name, name
             contents.put(entry := Entry(*own, size, size, secret, record, dict.fromkeys(pair, 0), verified=time.time()))

@@ -48,7 +48,7 @@ class MirroredPools(LocalPools):
                 others = attachment.candidates(list(own.kept), f"storage_pools.{name}.devices")
                 # They are erased together, after their volumes have been deactivated.
                 own.new += [one | {"lvm": one["lvm"] | {"devices": 1, "volumes": []}} for one in others]
-                own.kept = {}
+                own.kept, own.sector = {}, 0
                 found.pop(name, None)
         return found
 

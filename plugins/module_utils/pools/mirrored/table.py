@@ -28,8 +28,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.store.interface import O
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
 
 TABLE, FORMAT = "cairn.mirrored", "mirrored_volume"
-# Begin the keys: volume/NUMBER, room/POOL/NODE and pair/POOL/VM.
+# Begin the keys: volume/NUMBER, room/POOL/NODE, pair/POOL/VM, sector/POOL/NODE and behind/POOL/NODE.
 VOLUME, ROOM, PAIR = "volume/", "room/", "pair/"
+SECTOR = "sector/"
+BEHIND = "behind/"
 # The longest pause after somebody else has written first.
 RETRY_SECONDS = 0.05
 # The stages of a volume. Only one that is READY has a name for others.
@@ -111,6 +113,9 @@ class Contents:
     entries: dict[int, Entry] = field(default_factory=dict)
     # By pool and node: the bytes that all copies there may take.
     rooms: dict[tuple[str, str], int] = field(default_factory=dict)
+    # The same for the size of its sectors, and for the bytes that its copies still have to fetch.
+    sectors: dict[tuple[str, str], int] = field(default_factory=dict)
+    behind: dict[tuple[str, str], int] = field(default_factory=dict)
     # By pool and VM: the pair for its first volume.
     assigned: dict[tuple[str, str], tuple[str, ...]] = field(default_factory=dict)
 
@@ -119,20 +124,25 @@ class Contents:
         """Return the records of the table."""
         found = cls()
         for key, text in texts.items():
-            pool, _slash, name = key.partition("/")[2].partition("/")
+            kind, _slash, rest = key.partition("/")
+            pool, _slash, name = rest.partition("/")
             if key.startswith(VOLUME):
                 found.put(Entry.from_text(text))
-            elif key.startswith(ROOM):
-                found.rooms[pool, name] = int(text)
+            elif (figures := found.figures().get(f"{kind}/")) is not None:
+                figures[pool, name] = int(text)
             elif key.startswith(PAIR):
                 found.assigned[pool, name] = tuple(json.loads(text))
         return found
+
+    def figures(self) -> dict[str, dict[tuple[str, str], int]]:
+        """Return what the nodes report of their pools, by the beginning of its keys."""
+        return {ROOM: self.rooms, SECTOR: self.sectors, BEHIND: self.behind}
 
     def to_texts(self) -> dict[str, str]:
         """Return them for the store."""
         return (
             {entry.key: entry.to_text() for entry in self.entries.values()}
-            | {f"{ROOM}{pool}/{node}": str(room) for (pool, node), room in self.rooms.items()}
+            | {kind + "/".join(key): str(one) for kind, own in self.figures().items() for key, one in own.items()}
             | {f"{PAIR}{pool}/{vm}": json.dumps(pair) for (pool, vm), pair in self.assigned.items()}
         )
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from contextlib import nullcontext
 
+from ansible_collections.cairn.hci.plugins.module_utils.disk import block_device
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import members
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.names import CLUSTER_TAG
 from ansible_collections.cairn.hci.plugins.module_utils.pools.san import luns, multipath
@@ -55,6 +56,8 @@ class SanPools(Resource):
             kept = [lun for lun in seen if luns.belongs(lun, name, pool.group.name, self.params["cluster"])]
             check_whole(name, kept)
             self.new[name] = [lun for lun in seen if lun not in kept]
+            sector = block_device.sector_size(multipath.device_of(kept[0].wwid)) if kept else 0
+            members.check_sectors([lun.device for lun in self.new[name]], sector, f"storage_pools.{name}.wwids")
             if kept:
                 found[name] = {"name": name, "wwids": [lun.wwid for lun in kept]}
         return found

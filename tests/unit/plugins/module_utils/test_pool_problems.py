@@ -63,3 +63,10 @@ def test_a_stale_copy_only_calls_for_a_choice_while_the_other_node_reports_nothi
     assert found.text.endswith("playbooks/vm/choose_copy.yml -e vm=web1.")
     (found,) = pool_problems(seen_pools(reports | {"node1": lacking(("web1", "single", "node2", 0))}))
     assert found.short == "web1 has only one copy, because that on node2 is missing."
+
+
+@pytest.mark.parametrize("kind", ["local", "mirrored"])
+@pytest.mark.parametrize(("used", "free", "levels"), [(0.74, 900, []), (0.75, 900, ["warning"]), (1, 0, ["error"])])
+def test_the_metadata_of_a_pool_fills_up_before_its_room(kind, used, free, levels):
+    found = pool_problems(seen_pools({"node1": {"one": room(kind, free) | {"metadata": used}}}))
+    assert [(one.code, one.level) for one in found] == [("pool_metadata", level) for level in levels]

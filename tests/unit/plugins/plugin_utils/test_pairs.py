@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.second_nodes import second_nodes
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import steps
 
-from .conftest import GIB, Change, World, both, put
+from .conftest import GIB, Change, World, both, device, put
 from .test_storage_pools import FAST, disk, runs, spec, warnings
 
 TWIN = {"kind": "mirrored", "devices": ["/dev/disk/by-id/ata-TWIN"]}
@@ -263,3 +263,24 @@ def test_the_node_that_replaces_a_second_one(twins: World, change: Change, domai
     both(copies("node1", "node2"), runs("node1"), change)(twins)
     del twins.facts["node2"]
     assert second_nodes(twins.facts, {"web1": "node1"}, {"web1": list(twins.facts)}, domains) == {"web1": node}
+
+
+def sectors(world: World, **sizes: int) -> None:
+    for node, facts in world.facts.items():
+        facts["pool_devices"] = {"twin": {"devices": [device("own", sector=sizes.get(node, 512))], "error": None}}
+
+
+def test_a_new_node_with_other_sectors_is_refused(twins: World) -> None:
+    sectors(twins, node1=4096)
+    twins.facts["node1"]["pools"] = {}
+    (error,) = twins.judge()[0]
+    assert "devices have sectors of 4096 bytes, but those of other nodes have 512" in error
+
+
+@pytest.mark.parametrize("odd", ["node1", "node2", "node3"])
+def test_one_that_has_the_pool_already_is_named_and_gets_no_new_copies(twins: World, odd: str) -> None:
+    sectors(twins, **{odd: 4096})
+    assert [odd in one for one in warnings(twins) if "sectors of 4096" in one] == [True]
+    assert odd not in spec(twins.plan())["pair"]
+    web1("vm_pair", [odd, min(twins.facts.keys() - {odd})])(twins)
+    assert [f"none of its other nodes has the same sector size as {odd}" in one for one in twins.judge()[0]] == [True]

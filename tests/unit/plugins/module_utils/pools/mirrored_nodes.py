@@ -1,6 +1,7 @@
 """Three nodes with a mirrored pool. All of our code is real; LVM and DRBD are small models, and the store is in memory.
 
-A resync takes no time, and both copies are one file. histories/ has the model that can lose data.
+A resync takes no time unless there is a `rate`, and both copies are one file.
+histories/ has the model that can lose data.
 """
 
 from __future__ import annotations
@@ -20,6 +21,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.local import thin
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import group, names
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import copy, disks, drbd, handler, node, table
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import pool as pools
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Status
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Outdated, StoreSilent
 
 POOL, ROOM = "twice", 200 << 20
@@ -62,6 +64,9 @@ class Device:
     data: str = ""
     link: drbd.Link | None = None
     frozen: bool = False
+    paused: bool = False
+    buffers: int = 2048
+    lacking: int | None = None  # KiB, during a resync
 
 
 @dataclass
@@ -70,6 +75,7 @@ class Machine:
 
     service: node.Node
     up: bool = True
+    sector: int = 512
     devices: dict[int, Device] = field(default_factory=dict)
     logicals: dict[str, int] = field(default_factory=dict)
     written: set[str] = field(default_factory=set)
@@ -83,6 +89,8 @@ class Nodes:
         self.folder, self.patch, self.name, self.now = folder, monkeypatch.setattr, "node1", 0.0
         self.store: Table | None = Table()
         self.cut: set[str] = set()
+        # The KiB that a resync copies in a second.
+        self.rate: float | None = None
         clock = SimpleNamespace(monotonic=lambda: self.now, time=time.time, sleep=self.work)
         self.patch(os, "uname", lambda: SimpleNamespace(nodename=self.name))
         self.patch(table, "open_store", self.open_store)
@@ -97,7 +105,8 @@ class Nodes:
         self.patch(group.Group, "run", lambda _group, *words: self.lvm(*words))
         self.patch(group.Group, "logicals", lambda _group: self.logicals())
         self.patch(group.Group, "activate", lambda _group, name: Path(name))
-        self.patch(thin, "room", lambda _group, _pool: (ROOM, ROOM))
+        self.patch(thin, "room", lambda _group, _pool: Status(ROOM, ROOM))
+        self.patch(disks.Disks, "sector", lambda _disks: self.here.sector)
         self.patch(thin, "extents", lambda _group, _name, size: [(0, size)])
         self.machines = {}
         for name in PEERS:
@@ -124,6 +133,9 @@ class Nodes:
     def work(self, seconds: float = 1) -> None:
         """Let some time pass, and each service run a round."""
         self.now, before = self.now + seconds, self.name
+        for one in (one for machine in self.machines.values() for one in machine.devices.values()):
+            if one.lacking and not one.paused:
+                one.lacking = max(0, one.lacking - int(seconds * (self.rate or 0)))
         try:
             for name in (name for name, machine in self.machines.items() if machine.up):
                 self.on(name)
@@ -185,14 +197,25 @@ class Nodes:
             ends = [(self.here, own), *([peer] if peer else [])]
             if peer and any(one.disk in ("UpToDate", "Consistent") for _machine, one in ends):
                 for machine, one in (end for end in ends if end[1].disk not in ("Diskless", "Failed")):
-                    one.disk, one.frozen = "UpToDate", False
-                    machine.written.add(one.data)
-            state = "Connected" if peer else "WFConnection" if own.link else "StandAlone"
+                    if self.rate is not None and one.disk == "Inconsistent" and one.lacking is None:
+                        one.lacking = machine.logicals[one.data] >> 10
+                    if not one.lacking:
+                        one.disk, one.frozen, one.lacking = "UpToDate", False, None
+                        machine.written.add(one.data)
+            state = self.connection(own, peer[1]) if peer else "WFConnection" if own.link else "StandAlone"
             role, disk = (roles[peer[1].primary], peer[1].disk) if peer else ("Unknown", "DUnknown")
-            flag = "s" if own.frozen else "r"
-            lines.append(f"{number}: cs:{state} ro:{roles[own.primary]}/{role} ds:{own.disk}/{disk} C {flag}-----")
+            flags = f"{'s' if own.frozen else 'r'}--{'u' if own.paused else '-'}--"
+            lines.append(f"{number}: cs:{state} ro:{roles[own.primary]}/{role} ds:{own.disk}/{disk} C {flags}")
+            lines.append(f"    ns:0 nr:0 oos:{own.lacking or (peer[1].lacking if peer else 0) or 0}")
             own.disk = "Diskless" if own.disk == "Failed" else own.disk
         return "\n".join(lines)
+
+    @staticmethod
+    def connection(own: Device, peer: Device) -> str:
+        if not (own.lacking or peer.lacking):
+            return "Connected"
+        end = "Target" if own.lacking else "Source"
+        return f"PausedSync{end[0]}" if own.paused or peer.paused else f"Sync{end}"
 
     def show(self) -> str:
         text = ""
@@ -200,7 +223,7 @@ class Nodes:
             ends = {"this": link.own, "remote": link.peer}
             hosts = "".join(f" _{host}_host {{ address {end.replace(':', ' ', 1)}; }}" for host, end in ends.items())
             both = " allow-two-primaries yes;" if link.two_primaries else ""
-            text += f"resource cairn-{number} {{{both}{hosts}\n}}\n"
+            text += f"resource cairn-{number} {{ max-buffers \t{self.here.devices[number].buffers};{both}{hosts}\n}}\n"
         return text
 
     def drbd(self, tool: str, *words: str, seconds: float = 0) -> str:
@@ -220,14 +243,19 @@ class Nodes:
 
     def setup(self, verb: str, number: int, own: Device, words: tuple[str, ...]) -> None:
         peer = self.peer(number)
+        for word in (word for word in words if word.startswith("--max-buffers=")):
+            own.buffers = int(word.partition("=")[2])
         if verb == "attach":
             own.data, own.disk = words[0], "Consistent" if words[0] in self.here.written else "Inconsistent"
         elif verb == "detach":
             own.disk = "Failed"
         elif verb in ("connect", "disconnect"):
             own.link = drbd.Link(*words[:2]) if verb == "connect" else None
+        elif verb.endswith("-sync"):
+            assert own.paused == (verb == "resume-sync"), "DRBD refuses what changes nothing."
+            own.paused = not own.paused
         elif verb == "net-options":
-            for one in (own, *([peer[1]] if peer else [])):
+            for one in (own, *([peer[1]] if peer else [])) if "primaries" in words[-1] else ():
                 assert one.link
                 one.link = drbd.Link(one.link.own, one.link.peer, words[-1].endswith("yes"))
         elif verb in ("new-current-uuid", "resize"):

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import io
+from contextlib import nullcontext
+from itertools import pairwise
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.pools.local import setup, thin
@@ -11,7 +13,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.group import G
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import PoolSilent, Status
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
-MIB, TIB = 1 << 20, 1 << 40
+MIB, GIB, TIB = 1 << 20, 1 << 30, 1 << 40
 ITEM = {"name": "fast", "devices": ["/dev/sd*"], "wipe": []}
 
 
@@ -19,7 +21,7 @@ def disk(kernel: str = "sdb", **more: object) -> Object:
     """An empty disk."""
     nothing = {key: [] for key in ("partitions", "holders", "mounts", "signatures", "other_paths")}
     own = {"path": f"/dev/{kernel}", "kernel": kernel, "aliases": [f"/dev/{kernel}"], "content": "c0ffee"}
-    return nothing | own | {"busy": False, "label": None, "lvm": None, "named": False} | more
+    return nothing | own | {"sector": 512, "busy": False, "label": None, "lvm": None, "named": False} | more
 
 
 def plan(*disks: Object, wipe: tuple[str, ...] = (), unfinished: tuple[str, ...] = ()) -> Object:
@@ -51,6 +53,7 @@ def test_a_disk_is_erased_only_with_consent_to_its_present_content() -> None:
         ([disk(lvm={"group": "vg", "devices": 2, "volumes": []})], "shares the volume group vg"),
         ([disk(wwn="0x51", other_paths=["sdc"]), disk("sdc", wwn="0x51")], "are the same disk"),
         ([disk(partitions=["sdb1"]), disk("sdb1")], "overlap"),
+        ([disk(), disk("sdc", sector=4096)], "/dev/sdc has sectors of 4096 bytes, but the pool's other"),
     ],
 )
 def test_no_consent_is_enough_for_these(disks: list[Object], words: str) -> None:
@@ -97,10 +100,90 @@ def test_a_volume_exists_at_every_step_of_a_rollback(there: dict[str, int], size
     [("25.00", "", 750), ("25.00", "metadata_read_only", 0), ("25.00", "partial", None), ("", "", None)],
 )
 def test_a_pool_that_can_not_write_has_no_room(used: str, health: str, free: int | None, monkeypatch) -> None:
-    row = {"lv_size": "1000", "data_percent": used, "lv_health_status": health}
+    row = {"lv_size": "1000", "data_percent": used, "metadata_percent": used and "12.50", "lv_health_status": health}
     monkeypatch.setattr(Group, "report", lambda *_words: [row])
     if free is None:
         with pytest.raises(PoolSilent, match="The pool fast is"):
             LocalPool("fast", {}).status()
     else:
-        assert LocalPool("fast", {}).status() == Status(1000, free)
+        assert LocalPool("fast", {}).status() == Status(1000, free, metadata=0.125)
+
+
+def test_a_device_with_other_sectors_than_the_pool_is_refused_before_it_is_erased() -> None:
+    resource = setup.LocalPools({})
+    resource.surveys["fast"] = setup.Survey(new=[disk(signatures=["ext4"])], sector=4096)
+    with pytest.raises(ResourceError, match="sdb has sectors of 512 bytes, but the pool's other devices have 4096"):
+        resource.plan({"size": TIB, "unused": False}, ITEM | {"wipe": ["sdb@c0ffee"]})
+
+
+class Lvm:
+    """A group with one volume. As in LVM, the metadata has a spare of its size, and both need free extents."""
+
+    def __init__(self, monkeypatch, size: int, data: int = 0, metadata: int = 0) -> None:
+        self.size, self.data, self.metadata, self.used, self.chunk = size, data, metadata, 0, thin.chunk_for(size)
+        self.volumes = {"a": Logical("a", MIB, ("cairn.id=7",))}
+        monkeypatch.setattr(
+            Group, "logicals", lambda _self: self.volumes | ({thin.THIN: Logical("+", 0)} if self.data else {})
+        )
+        monkeypatch.setattr(Group, "report", lambda *_words: [self.row()])
+        monkeypatch.setattr(Group, "run", lambda _self, *words: self.run(*words))
+        monkeypatch.setattr(LocalPool, "metadata_lock", lambda _self: nullcontext(0))
+        self.pool = LocalPool("fast", {})
+
+    @property
+    def free(self) -> int:
+        return self.size - self.data - 2 * self.metadata
+
+    def row(self) -> dict[str, str]:
+        sizes = {"vg_size": self.size, "vg_free": self.free, "lv_size": self.data, "lv_metadata_size": self.metadata}
+        percent = {"data_percent": 3, "metadata_percent": 100 * self.used / (self.metadata or 1)}
+        return {
+            key: str(one) for key, one in (sizes | percent | {"chunk_size": self.chunk, "lv_health_status": ""}).items()
+        }
+
+    def run(self, _tool: str, *words: str) -> None:
+        given = dict(pairwise(words))
+        if "--snapshot" in words:
+            self.volumes[given["--name"]] = Logical(given["--name"], MIB, (given["--addtag"],))
+        self.data += int(given.get("--size", "0b")[:-1])
+        self.metadata += int(given.get("--poolmetadatasize", "0b")[:-1])
+        assert self.free >= 0, "Insufficient free space"
+
+    def snapshot(self, name: str) -> None:
+        with self.pool.open("a") as volume:
+            volume.take_snapshot(name)
+
+
+@pytest.mark.parametrize("size", [3 * GIB, TIB, 4 * TIB, 500 * TIB])
+def test_a_new_pool_keeps_little_room_free_and_a_second_run_leaves_that(size: int, monkeypatch) -> None:
+    lvm = Lvm(monkeypatch, size)
+    setup.fill(lvm.pool.group)
+    assert lvm.free >= 2 * min(3 * lvm.metadata, thin.MOST_METADATA - lvm.metadata) > 0
+    assert (lvm.data > 0.95 * size, thin.wanted_growth(lvm.pool.group)) == (True, (0, 0))
+
+
+def test_the_metadata_grows_with_the_snapshots_until_its_room_ends(monkeypatch) -> None:
+    lvm = Lvm(monkeypatch, TIB)
+    setup.fill(lvm.pool.group)
+    for number, (used, grown) in enumerate([(0.9, 2), (1.9, 4), (3, 8), (5.9, 8)]):
+        lvm.used = used * GIB
+        lvm.snapshot(str(number))
+        assert lvm.metadata == grown * GIB
+    lvm.used = 6 * GIB
+    with pytest.raises(ResourceError, match="fast takes no more snapshots, because 75% of its metadata is in use"):
+        lvm.snapshot("last")
+    assert len(lvm.volumes) == 5
+
+
+def test_a_pool_without_free_extents_goes_on_and_a_new_device_helps_its_metadata_first(monkeypatch) -> None:
+    lvm = Lvm(monkeypatch, TIB, TIB - 4 * GIB, 2 * GIB)
+    lvm.used = 1.4 * GIB
+    lvm.snapshot("a")
+    assert thin.wanted_growth(lvm.pool.group) == (0, 0)
+    lvm.used = 1.9 * GIB
+    with pytest.raises(ResourceError, match="add a device"):
+        lvm.snapshot("b")
+    lvm.size += 8 * GIB
+    setup.fill(lvm.pool.group)
+    assert (lvm.data, lvm.metadata) == (TIB - 4 * GIB, 4 * GIB)
+    lvm.snapshot("b")

@@ -81,7 +81,7 @@ def test_any_node_moves_the_second_copy_of_a_running_vm(nodes: Nodes) -> None:
 
 def test_the_old_copy_stays_until_the_new_one_is_complete_and_a_second_run_waits_for_that(nodes: Nodes) -> None:
     nodes.cut.add("node3")
-    with pytest.raises(ResourceError, match="not complete after 600 s"):
+    with pytest.raises(ResourceError, match="no progress for 600 s"):
         move("node1", "node3")
     assert len(nodes.machines["node2"].logicals) == 4
     nodes.cut.clear()
@@ -418,3 +418,51 @@ def test_a_primary_takes_its_disk_back_without_its_peer_only_if_that_is_known_to
     nodes.here.commands.clear()
     nodes.settle()
     assert ("attach" in nodes.here.commands) == wanted
+
+
+def test_a_node_with_other_sectors_gets_no_copy(nodes: Nodes) -> None:
+    nodes.machines["node3"].sector = 4096
+    nodes.settle()
+    before, words = records(), "has sectors of 512 bytes on node1 and 4096 bytes on node3"
+    with pytest.raises(ResourceError, match=words):
+        move("node1", "node3")
+    with pytest.raises(ResourceError, match=words):
+        nodes.on("node1").assign("web2", ["node1", "node3"])
+    with pytest.raises(ResourceError, match="keep losing a copy"):
+        nodes.on("node3").create("web2.disk0", MIB)
+    assert (records(), nodes.machines["node3"].logicals) == (before, {})
+    nodes.on("node1").create("web2.disk0", MIB)
+    assert nodes.on("node1").pairs()["web2"].pair == ("node1", "node2"), "although node3 has more room"
+
+
+def test_a_node_fetches_three_volumes_at_a_time_and_the_smallest_first(nodes: Nodes) -> None:
+    for number, size in enumerate((32, 1, 2), 2):
+        nodes.on("node1").create(f"web1.disk{number}", size * MIB)
+    nodes.rate = 0
+    move("node1", "node3", wait=0)
+    nodes.settle()
+    there = nodes.machines["node3"].devices.values()
+    assert sorted((one.lacking >> 10, one.paused) for one in there) == [
+        *((size, False) for size in (1, 2, 16)),
+        *((size, True) for size in (16, 32)),
+    ]
+    nodes.rate = 1024
+    nodes.settle(120)
+    assert {(one.disk, one.paused) for one in there} == {("UpToDate", False)}
+
+
+def test_a_copy_is_waited_for_as_long_as_it_goes_on(nodes: Nodes) -> None:
+    nodes.rate, began = 12, nodes.now
+    assert move("node1", "node3")["vms"][0]["current"] == ["node1", "node3"]
+    assert nodes.now - began > 2 * 600
+
+
+def test_old_connections_get_the_buffers_for_a_fast_resync_and_stay_connected(nodes: Nodes) -> None:
+    devices = [one for machine in nodes.machines.values() for one in machine.devices.values()]
+    # The kernel asks for half of them, of 4 KiB each, ten times a second.
+    assert min(one.buffers for one in devices) // 2 * 4096 * 10 > 750 * MIB
+    for one in devices:
+        one.buffers = 8000
+    nodes.here.commands.clear()
+    nodes.settle()
+    assert ({one.buffers for one in devices}, nodes.here.commands) == ({drbd.BUFFERS}, ["net-options"] * 2)
