@@ -187,7 +187,7 @@ first:
   - {what: its inventory, run: [test-night], paths: [tests/lab/inventories/night.yml]}
   - {what: its inventory, run: [test-joining, test-removal], paths: [tests/lab/inventories/nodes.yml]}
   - {what: its inventory, run: [test-operations], paths: [tests/lab/inventories/operations.yml]}
-  - {what: its inventory and its storage server, run: [test-pools], paths: [tests/lab/inventories/pools.yml, lab/storage_server.py]}
+  - {what: its inventory and its storage server, run: [test-pools], paths: ["tests/lab/inventories/{pools,alone}.yml", lab/storage_server.py]}
   - {what: its inventory, run: [test-mirrored], paths: [tests/lab/inventories/mirrored.yml, inventories/lab-mirrored]}
   - {what: the service of mirrored pools, run: [test-mirrored], paths: ["roles/pools/*/*{mirrored,drbd}*"]}
   - what: pools outside Ceph

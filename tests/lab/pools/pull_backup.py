@@ -27,6 +27,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Sto
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import pass_backup
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
 
 NAME, VOLUME, COUNT = "pull-trial", "pull-trial.disk0", 100
 # The first chunks. Only they change after the first backup, and a node has little room.
@@ -79,7 +80,6 @@ class Trial:
         """Make a backup, compare it with the disk as it was, and return how many chunks were read."""
         vm = self.vm()
         finder = SimpleNamespace(storage=self.storage, own="own", get=lambda _name: vm, is_here=lambda _vm: True)
-        finder.store = SimpleNamespace(read_blob=lambda _name: None, read=lambda _table: {})
         expected, watch, summary = self.marks[:COMPARED], save.watch, {}
 
         def watched(*arguments):
@@ -87,7 +87,7 @@ class Trial:
             summary.update(watch(*arguments))
             return summary
 
-        with pytest.MonkeyPatch.context() as patch:
+        with open_store() as finder.store, pytest.MonkeyPatch.context() as patch:
             patch.setattr(save, "watch", watched)
             patch.setattr(Storage, "connection", SimpleNamespace(cluster_id=lambda: "own"))
             point = job.VmBackup(finder, self.restic, self.restic.settings, lambda *_progress: None).run(NAME)[-1]
