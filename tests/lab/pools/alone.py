@@ -64,20 +64,21 @@ def test_metadata():
         with pool.open("a.disk0") as volume:
             volume.take_snapshot(f"s{number}")
 
-    def by_hand(number):
-        subprocess.run(["lvcreate", "-qq", "--snapshot", "--name", f"hand{number}", "cairn-fast/a.disk0"], check=True)
-
-    def fill(take):
+    def take_snapshots():
         for number in range(40):
-            take(number)
+            snapshot(number)
             scatter(device)
 
+    # Somebody's writable snapshots. They only take metadata when they are written.
+    others = [f"cairn-fast/other{number}" for number in range(6)]
+    for other in others:
+        subprocess.run(["lvcreate", "-qq", "--snapshot", "-kn", "--name", other, "cairn-fast/a.disk0"], check=True)
     with pytest.raises(ResourceError, match="takes no more snapshots"):
-        fill(snapshot)
+        take_snapshots()
     scatter(device)
     assert problems() == [("pool_metadata", "warning")]
-    with pytest.raises((OSError, subprocess.CalledProcessError)):
-        fill(by_hand)
+    with pytest.raises(OSError, match=r"Input/output error|No space left"):
+        list(map(scatter, (f"/dev/{other}" for other in others)))
     assert problems() == [("pool_metadata", "error")]
 
     assert (set_up(DISKS), set_up(DISKS), problems()) == (True, False, [])
@@ -85,6 +86,11 @@ def test_metadata():
     scatter(device)
     with pool.open("a.disk0", snapshot="s0") as volume:
         assert volume.read(0, len(GUEST)) == GUEST
+
+
+def test_both_disks():
+    set_up(DISKS)
+    assert Storage()["fast"].status().free
 
 
 def start():

@@ -13,6 +13,7 @@ from host import ssh_command
 from tests.lab.harness import ROOT
 from tests.lab.harness.machines import Machines
 from tests.lab.pools.kinds import LIBRARY
+from tests.lab.pools.test_life import CONTRACT, FOR_ONE_POOL
 
 pytestmark = pytest.mark.lab("alone", start="stock")
 
@@ -45,9 +46,9 @@ def node(lab):
     script = SET_UP.format(plugins=PLUGINS, pools=json.dumps(pools), **share)
     subprocess.run([*login, script], input=subprocess.check_output(pack), check=True)
 
-    def run(test):
+    def run(test, suite=SUITE):
         command = f"cd /var/tmp && cat > suite.py && PYTHONPATH={LIBRARY} python3 -Bm pytest -q suite.py -k {test}"
-        subprocess.run([*login, command], input=SUITE, text=True, check=True)
+        subprocess.run([*login, command], input=suite, text=True, check=True)
 
     return run
 
@@ -60,3 +61,9 @@ def test_a_vm_is_ended_with_a_reason_when_the_nfs_server_drops_its_node(lab, nod
 
 def test_thin_metadata_ends_the_snapshots_and_grows_when_it_is_full(node):
     node("test_metadata")
+
+
+def test_sparse_volumes_keep_the_contract(node):
+    node("test_both_disks")
+    for pool in ("fast", "nas"):
+        node("4_tib", CONTRACT.read_text() + FOR_ONE_POOL.format(pool=pool))
