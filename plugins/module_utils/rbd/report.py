@@ -66,7 +66,7 @@ def report(of_vms: Callable[[Cluster, set[str]], Object], *, objects: bool) -> O
         return NOTHING
 
 
-def managed_objects(cluster: Cluster) -> dict[str, Object]:
+def managed_objects(cluster: Cluster) -> Object:
     """The objects that the Ceph modules manage, by module and name, without secrets."""
 
     def objects(kind: type[CephConfig | CephLocation | CephMgr | CephPool]) -> dict[str, Object]:
