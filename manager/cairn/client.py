@@ -32,6 +32,9 @@ from cairn.models import (
     Acceptance,
     Account,
     AccountEdit,
+    AuditEntry,
+    AuditExport,
+    AuditSearch,
     Capacity,
     Change,
     ClusterAddress,
@@ -480,6 +483,16 @@ class Cairn:
     def reset_factor(self, name: str) -> None:
         """Remove the second factor of a user who has lost it."""
         self._call("DELETE", f"accounts/{name}/factor")
+
+    def audit(self, search: AuditSearch) -> Iterator[AuditEntry]:
+        """Yield the entries of the audit log that match, the last one first."""
+        with self._open("GET", "audit", params=search.model_dump(mode="json", exclude_defaults=True)) as answer:
+            yield from map(AuditEntry.model_validate_json, answer.iter_lines())
+
+    def export_audit(self, export: AuditExport) -> Iterator[str]:
+        """Yield them as the pieces of a file."""
+        with self._open("GET", "audit", params=export.model_dump(mode="json", exclude_defaults=True)) as answer:
+            yield from answer.iter_text()
 
     # -- Several clusters
 

@@ -584,6 +584,59 @@ class Shell(BaseModel):
     ending: str = ""  # why it has ended; empty while it is open
 
 
+class AuditKind(StrEnum):
+    """What an entry of the audit log is about."""
+
+    LOGIN = "login"
+    REQUEST = "request"  # one that does something, or is refused
+    CHANGE = "change"  # of the inventory
+    TASK = "task"
+    CONSOLE = "console"  # of a VM
+    SHELL = "shell"
+
+
+class AuditResult(StrEnum):
+    """What came of it. Tasks, consoles and shells have one entry when they start, and one when they end."""
+
+    STARTED = "started"
+    DONE = "done"
+    REFUSED = "refused"
+    FAILED = "failed"
+    CANCELED = "canceled"
+    INTERRUPTED = "interrupted"
+
+
+class AuditEntry(BaseModel):
+    """A line of the audit log."""
+
+    at: AwareDatetime
+    kind: AuditKind
+    who: str  # empty if nobody knows
+    address: str = ""  # empty if no request of this user is under way
+    what: str
+    result: AuditResult
+    reason: str = ""
+    id: str = ""  # of the commit, the run, the console or the shell
+
+
+class AuditSearch(BaseModel):
+    """Which entries of the audit log somebody wants."""
+
+    since: AwareDatetime | None = None
+    until: AwareDatetime | None = Field(default=None, description="Only entries before this")
+    text: str = Field(default="", max_length=200, description="Words that an entry must all have")
+    who: str = Field(default="", max_length=200)
+    kind: AuditKind | Literal[""] = ""
+    result: AuditResult | Literal[""] = ""
+    limit: int | None = Field(default=None, ge=1, le=1 << 62, description="How many at most; by default, all")
+
+
+class AuditExport(AuditSearch):
+    """Entries of the audit log as a file."""
+
+    format: Literal["jsonl", "csv"] = "jsonl"
+
+
 class Window(BaseModel, extra="forbid", strict=True):
     """The size of a terminal, in characters."""
 

@@ -27,6 +27,9 @@ def web_server(app: FastAPI, settings: Settings) -> uvicorn.Server:
         ssl_certfile=settings.certificate,
         ssl_keyfile=settings.key,
         server_header=False,
+        # The audit log has the requests. Here, strangers could flood the journal, and queries would be in it.
+        access_log=False,
+        log_level="error",
         # Open pages hold connections for as long as they are open.
         timeout_graceful_shutdown=2,
     )

@@ -13,12 +13,13 @@ from cairn.errors import Refused, TooLarge
 from cairn.models import Problem
 from cairn.server import web
 from cairn.server.access import refusal_for
+from cairn.server.audit import trail
 from cairn.server.peers.addresses import without_prefix
 
 
 async def answer(connection: Request | WebSocket, error: Exception) -> Response:
     """Say what is wrong."""
-    refused = _translate(error)
+    refused = trail().refusal = _translate(error)
     seen = await run_in_threadpool(refusal_for, getattr(connection.state, "user", None), refused)
     if isinstance(connection, Request) and not without_prefix(connection.url.path).startswith("/api/"):
         return web.error_page(connection, refused, seen)

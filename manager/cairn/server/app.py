@@ -14,6 +14,8 @@ from cairn.server import access, api, forward, monitoring, web
 from cairn.server.acme import Acme
 from cairn.server.answers import handle_errors
 from cairn.server.api.schema import Described
+from cairn.server.audit import AuditLog
+from cairn.server.audit.requests import Recorded
 from cairn.server.changes import Changes
 from cairn.server.cluster import Cluster
 from cairn.server.guests import Housekeeper
@@ -107,6 +109,7 @@ def create_app(settings: Settings, manager: Manager | None = None) -> FastAPI:
     )
     app.state.manager = parts
     access.protect(app)
+    app.add_middleware(Recorded, AuditLog(settings))
     handle_errors(app)
     for part in (api, monitoring, web, forward):
         app.include_router(part.router)

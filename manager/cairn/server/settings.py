@@ -13,7 +13,7 @@ FILE = Path("/etc/cairn/manager.json")
 class Settings(BaseModel):
     """Settings of the server."""
 
-    home: Path = Path("/var/lib/cairn")  # inventory.git, inventory/, runs/, sessions, factors/, acme/
+    home: Path = Path("/var/lib/cairn")  # inventory.git, inventory/, runs/, sessions, factors/, acme/, audit/
     collections: Path = Path("/usr/share/ansible/collections")
     inventory: str = "hosts"  # the inventory in its repository
     connection: Path | None = None  # a second inventory: how the manager reaches the nodes
@@ -32,6 +32,7 @@ class Settings(BaseModel):
     alertmanager: str = "http://127.0.0.1:9093"
     grafana_socket: Path = Path("/run/cairn-grafana/socket")
     grafana_port: int | None = None  # where browsers reach Grafana, if it runs
+    journal: Path | None = None  # the socket of syslog, which gets each entry of the audit log, too
     shell: bool = True  # whether administrators may open a root shell on a node
     listen: str = "0.0.0.0"
     port: int = 443

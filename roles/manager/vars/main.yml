@@ -142,6 +142,9 @@ manager_access_files:
   - path: /etc/cairn/hooks/pre-receive
     content: "#!/bin/sh\nexec /usr/bin/python3 -P -m cairn.server.inventory.receive\n"
     mode: "0755"
+  - path: /etc/cairn/hooks/post-receive
+    content: "#!/bin/sh\nexec /usr/bin/python3 -P -m cairn.server.inventory.received\n"
+    mode: "0755"
   - path: /etc/ssh/ssh_config.d/cairn.conf
     content: "{{ lookup('ansible.builtin.template', 'ssh.conf.j2') }}"
   - path: /etc/ssh/sshd_config.d/cairn.conf

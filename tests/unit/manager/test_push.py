@@ -8,6 +8,8 @@ import sys
 from pathlib import Path
 
 import pytest
+from cairn.models import AuditSearch
+from cairn.server.audit import AuditLog, ssh
 from cairn.server.inventory import Inventory
 from jinja2 import Template
 
@@ -24,6 +26,7 @@ class Clone:
         self.path = path
         self.environment = os.environ | {
             "GIT_CONFIG_GLOBAL": "/dev/null",
+            "SSH_CONNECTION": "192.0.2.5 50000 192.0.2.10 22",
             **{f"GIT_{who}_{what}": "ops2" for who in ("AUTHOR", "COMMITTER") for what in ("NAME", "EMAIL")},
         }
         self.git("clone", "--quiet", str(inventory.git.path), ".")
@@ -48,10 +51,11 @@ def clone(inventory: Inventory, tmp_path: Path) -> Clone:
     """A clone of a repository that has the hook."""
     settings = tmp_path / "manager.json"
     settings.write_text(inventory.settings.model_dump_json())
-    hook = inventory.git.path / "hooks/pre-receive"
-    command = f"{sys.executable} -m cairn.server.inventory.receive {settings}"
-    hook.write_text(f"#!/bin/sh\nPYTHONPATH={MANAGER}:{MANAGER.parent}/collections exec {command}\n")
-    hook.chmod(0o755)
+    for name, module in (("pre-receive", "receive"), ("post-receive", "received")):
+        hook = inventory.git.path / "hooks" / name
+        command = f"{sys.executable} -m cairn.server.inventory.{module} {settings}"
+        hook.write_text(f"#!/bin/sh\nPYTHONPATH={MANAGER}:{MANAGER.parent}/collections exec {command}\n")
+        hook.chmod(0o755)
     return Clone(inventory, tmp_path / "clone")
 
 
@@ -66,6 +70,8 @@ def test_push(inventory: Inventory, clone: Clone) -> None:
     assert (pushed.title, pushed.author) == ("2 changes pushed with git: db1", "ops2")
     assert pushed.edits[0].settings == {"vm_memory": "8GiB"}
     assert "+    db1: {ansible_host: 192.0.2.102, vm_memory: 8GiB}" in pushed.diff
+    entries = AuditLog(inventory.settings).search(AuditSearch(who="ops2", kind="change", text="192.0.2.5"))
+    assert [(one.result, one.id) for one in entries] == [("done", inventory.head()[:12]), ("refused", "")]
 
 
 def test_a_push_does_not_doubt_the_manager(bring):
@@ -105,7 +111,9 @@ def test_keys_stay_out(clone: Clone) -> None:
 )
 def test_ssh_opens_only_the_inventory(inventory: Inventory, tmp_path: Path, role: str, command: str, may: bool) -> None:
     gate = tmp_path / "git.sh"
-    gate.write_text(Template(GATE.read_text()).render(manager_collection="", manager_collections=""))
+    (tmp_path / "note").write_text(f'echo "$@" >>{tmp_path}/calls')
+    script = Template(GATE.read_text()).render(manager_collection="", manager_collections="")
+    gate.write_text(script.replace("/usr/bin/python3 -P -m cairn.server.", f"sh {tmp_path}/note "))
     environment = {"PATH": os.environ["PATH"], "SSH_ORIGINAL_COMMAND": command}
     said = subprocess.run(
         ["sh", gate, "ops2", role],
@@ -117,3 +125,15 @@ def test_ssh_opens_only_the_inventory(inventory: Inventory, tmp_path: Path, role
         check=False,
     )
     assert (inventory.head() in said.stdout) == may, said
+    assert (tmp_path / "calls").read_text().splitlines()[-1] == f"audit.ssh {'' if may else said.stderr}".strip()
+
+
+@pytest.mark.parametrize(("refusal", "result"), [([], "done"), (["Not you."], "refused")])
+def test_a_login_by_ssh_is_recorded(inventory, monkeypatch, refusal, result):
+    monkeypatch.setattr(ssh, "load", lambda: inventory.settings)
+    monkeypatch.setattr(sys, "argv", ["ssh", *refusal])
+    monkeypatch.setenv("GIT_COMMITTER_NAME", "ops2")
+    monkeypatch.setenv("SSH_ORIGINAL_COMMAND", "mysql -pSesame")
+    ssh.main()
+    (entry,) = AuditLog(inventory.settings).search(AuditSearch(kind="login"))
+    assert (entry.who, entry.what, entry.result) == ("ops2", "SSH: another command", result)

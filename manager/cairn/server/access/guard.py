@@ -12,6 +12,7 @@ from fastapi.requests import HTTPConnection
 
 from cairn.errors import Forbidden, NotLoggedIn
 from cairn.models import Role, User
+from cairn.server.audit import trail
 from cairn.server.manager import Parts
 from cairn.server.peers.addresses import prefix_of
 from cairn.server.peers.glance import ROUTE
@@ -33,6 +34,7 @@ def identify(connection: HTTPConnection, parts: Parts) -> None:
         token = connection.cookies.get(COOKIE, "")
         _check_origin(connection)
     user = parts.users.token(token) if token else None
+    trail().who = user.name if user else ""
     # Not `connection.url`, of which the header "Host" is a part.
     if not user and not connection.scope["path"].startswith(PUBLIC):
         if visit := visit_in(token):

@@ -19,6 +19,7 @@ from httpx import HTTPError
 
 from cairn.errors import Forbidden, Missing, NotLoggedIn, Unavailable
 from cairn.server.access.guard import inside, log_in
+from cairn.server.audit import trail
 from cairn.server.manager import Manager, Parts
 from cairn.server.people.person import RANK, OpenId, Person
 from cairn.server.people.users import Users
@@ -61,6 +62,7 @@ async def ask(request: Request, parts: Parts, to: str = "/") -> Response:
 @router.get("/answer", name="oidc_answer")
 async def answer(request: Request, parts: Parts) -> Response:
     """Check what the provider says about the user."""
+    trail().begin_login("")
     provider = _provider(parts)
     client = _client(provider)
     try:
@@ -76,6 +78,7 @@ async def answer(request: Request, parts: Parts) -> Response:
     person, to = person_of(parts.users, provider, claims), request.session.pop("to", "/")
     if not parts.users.factors.has(person.name):
         return _let_in(request, person, to)
+    trail().login = False  # Its line comes with the code.
     for old in [key for key, one in WAITING.copy().items() if not one.holds()]:
         WAITING.pop(old, None)
     secret = request.session["waiting"] = secrets.token_urlsafe(32)
@@ -91,6 +94,7 @@ def waiting(request: Request, parts: Manager) -> Waiting | None:
 
 def finish(request: Request, parts: Manager, code: str) -> Response:
     """Check the code of a login that waits for it, and start the session."""
+    trail().begin_login("")
     if not (login := waiting(request, parts)):
         raise NotLoggedIn("This login has expired. Log in again.")
     # The user's rights may have changed since the provider has answered.
@@ -139,6 +143,7 @@ def person_of(users: Users, provider: OpenId, sources: Sequence[Mapping[str, Any
     if not name or not isinstance(name, str | int):
         raise Forbidden(_lacks(provider, "name_claim", sources))
     declared = users.people.called(name := str(name))
+    trail().begin_login(name)
     if declared and not declared.accepts(subject := claim(sources, "sub")):
         raise Forbidden(
             f"The manager has its own user {declared.name}. If that is you, log in with your password, or let "

@@ -7,6 +7,7 @@ from fastapi import APIRouter
 from cairn.models import Problems
 from cairn.server.api import (
     alerts,
+    audit,
     clusters,
     guests,
     inventory,
@@ -34,5 +35,5 @@ ERRORS = {
 router = APIRouter(
     prefix="/api/v1", responses={status: {"model": Problems, "description": text} for status, text in ERRORS.items()}
 )
-for part in (live, nodes, shells, alerts, inventory, guests, networks, quotas, runs, streams, people, clusters):
+for part in (live, nodes, shells, alerts, inventory, guests, networks, quotas, runs, streams, people, audit, clusters):
     router.include_router(part.router)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import logging
 import threading
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from cairn.errors import Refused
@@ -116,6 +117,8 @@ class Withdrawals:
             commit = head = self.inventory.head()
             for record in reversed(records):
                 commit = taken_out(self.inventory, record, commit)
-            if commit == head or self.inventory.git.move(commit, head, f"{OWN}{records[0].id} withdrawn", MANAGER.name):
+            with suppress(Overtaken):
+                if commit != head:
+                    self.inventory.advance(commit, head, f"{OWN}{records[0].id} withdrawn", MANAGER)
                 return
         raise Overtaken("Others keep changing the inventory.")

@@ -25,7 +25,7 @@ from cairn.server.inventory.files.layout import EXTENSIONS, is_part
 from cairn.server.inventory.findings import check_lines
 from cairn.server.inventory.git import MAIN, Git
 from cairn.server.inventory.history import APPLIED
-from cairn.server.inventory.inventory import Inventory
+from cairn.server.inventory.inventory import Inventory, record_commit
 from cairn.server.settings import Settings, load
 
 # How the log of the main branch calls such a commit. The folder's digest follows, by which the next run recognizes it.
@@ -109,7 +109,8 @@ def adopt(
     commit = git.write(parent, content, title, who, settings.home / "index")
     if check:
         check(settings, commit)
-    git.move(commit, head, note, who)
+    if git.move(commit, head, note, who):
+        record_commit(settings, git, commit, who)
     return left_out
 
 

@@ -18,7 +18,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.planning.footprint impor
 
 from cairn.errors import Conflict, Refused
 from cairn.limits import FILE_BYTES, flaw, too_large
-from cairn.models import Change, Edit, Effect, Problem, Role, User
+from cairn.models import AuditKind, AuditResult, Change, Edit, Effect, Problem, Role, User
+from cairn.server.audit import AuditLog
 from cairn.server.data import open_data
 from cairn.server.inventory.declared import Declared, understand
 from cairn.server.inventory.diff import diff
@@ -136,6 +137,12 @@ def edited(before: Declared, edits: Sequence[Edit]) -> tuple[dict[str, str | Non
             return texts({name: known.files[name] for name in written}), editor.warnings, known
     editor = Editor(before)
     return editor.apply(edits), editor.warnings, None
+
+
+def record_commit(settings: Settings, git: Git, commit: str, who: str) -> None:
+    """Tell the audit log that the main branch has moved to a commit."""
+    title = git.text("log", "-1", "--format=%s", commit)
+    AuditLog(settings).record(AuditKind.CHANGE, who, title, AuditResult.DONE, id=commit[:12])
 
 
 class Inventory:
@@ -356,6 +363,7 @@ class Inventory:
         """Make a commit the newest one. Raise Overtaken if the newest one isn't its base any more."""
         if not self.git.move(commit, base, why, user.name):
             raise Overtaken("Somebody else has changed the inventory meanwhile; look at the change again.")
+        record_commit(self.settings, self.git, commit, user.name)
 
     def diff(self, old: str, new: str) -> str:
         """Return the difference between two commits, without secrets."""

@@ -12,7 +12,8 @@ from pathlib import Path
 
 from cairn.errors import Refused
 from cairn.limits import FILE_BYTES, too_large
-from cairn.models import Problem
+from cairn.models import AuditKind, Problem
+from cairn.server.audit import ssh
 from cairn.server.inventory.findings import added
 from cairn.server.inventory.first import reason
 from cairn.server.inventory.git import MAIN, NOBODY
@@ -61,8 +62,9 @@ def check(inventory: Inventory, lines: Iterable[str]) -> Iterator[str]:
 
 def main() -> int:
     """Return 1 to refuse the push. The only argument is another file with the settings, if there is one."""
+    settings = load(*map(Path, sys.argv[1:]))
     try:
-        inventory = Inventory(load(*map(Path, sys.argv[1:])))
+        inventory = Inventory(settings)
         with closing(inventory.reader):
             found = list(check(inventory, sys.stdin))
     except Refused as error:
@@ -71,6 +73,8 @@ def main() -> int:
         print(text)
     if found:
         print("Nothing was changed.")
+        # The sentences may quote the files.
+        ssh.record(settings, AuditKind.CHANGE, "Push", "It has not passed the checks.")
     return bool(found)
 
 

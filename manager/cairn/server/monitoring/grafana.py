@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import AsyncIterator
-from typing import Annotated
+from typing import Annotated, cast
 from urllib.parse import quote, urlencode
 
 import httpx
@@ -19,6 +19,8 @@ from cairn.errors import Forbidden, NotLoggedIn, Refused, Unavailable
 from cairn.models import Role, User
 from cairn.server.access.guard import HARMLESS, identify, require
 from cairn.server.access.headers import SecureHeaders
+from cairn.server.audit import AuditLog, trail
+from cairn.server.audit.requests import Recorded
 from cairn.server.manager import Manager
 
 ROLES = {Role.LOOK: "Viewer", Role.OPERATE: "Editor", Role.CHANGE: "Admin"}
@@ -86,7 +88,8 @@ async def pass_on(request: Request, user: Annotated[User, Depends(require(Role.L
 
 async def refuse(request: Request, error: Exception) -> Response:
     """Say what is wrong, as Grafana would. A person who isn't logged in gets the console's login, and comes back."""
-    status = error.status if isinstance(error, Refused) else 500
+    refused = trail().refusal = cast(Refused, error)
+    status = refused.status
     if "text/html" not in request.headers.get("accept", ""):
         return JSONResponse({"message": str(error)}, status)
     if not isinstance(error, NotLoggedIn):
@@ -103,6 +106,7 @@ def create_proxy(parts: Manager) -> FastAPI:
     # Unlike a client, a transport keeps no cookies from one user for the next.
     app.state.grafana = httpx.AsyncHTTPTransport(uds=str(parts.settings.grafana_socket))
     app.add_middleware(SecureHeaders)
+    app.add_middleware(Recorded, AuditLog(parts.settings), only_denied=True)  # Its queries are POST requests.
     app.add_exception_handler(Refused, refuse)
     app.include_router(router)
     return app

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 from cairn.errors import Forbidden, NotLoggedIn, Refused
 from cairn.models import Problem, Program, Role, Trust, User
+from cairn.server.audit import trail
 from cairn.server.inventory.declared import Declared
 from cairn.server.inventory.quotas import only_for
 from cairn.server.people.attempts import Attempts
@@ -74,7 +75,11 @@ class Users:
 
     def login(self, name: str, password: str, address: str = "", code: str = "") -> Person:
         """Check a password, and the code of a user who has a second factor."""
+        # What isn't a user's name may be a password in the wrong field.
+        is_known = self.people.called(name) or self.sessions.of(name.lower()) or self.factors.has(name)
+        trail().begin_login(name if is_known else "")
         person = self._check_password(name, password, address)
+        trail().begin_login(person.name)
         self.require_code(person.name, code)
         return person
 
@@ -118,6 +123,7 @@ class Users:
         session = self._stamped(session if isinstance(title, str) else _for_program(session, person.role, title))
         if (self.people.called(person.name) or person).stamp() != person.stamp():
             raise NotLoggedIn(CHANGED)
+        trail().who = person.name
         return self.sessions.start(session)
 
     def another(self, secret: str, program: Program, address: str) -> str:

@@ -16,7 +16,8 @@ from itertools import islice
 from typing import TYPE_CHECKING, Any, Self, TypedDict, Unpack
 
 from cairn.errors import Conflict, Missing, Refused, Unavailable
-from cairn.models import UNDER_WAY, Effect, Level, Problem, Role, Run, RunState, User
+from cairn.models import UNDER_WAY, AuditKind, AuditResult, Effect, Level, Problem, Role, Run, RunState, User
+from cairn.server.audit import AuditLog
 from cairn.server.background import Background
 from cairn.server.inventory.findings import Quoted
 from cairn.server.inventory.git import GitError
@@ -103,6 +104,7 @@ class Runs(Background):
         self._upkeep = Upkeep(settings.home / "upkeep")
         # When a playbook has last changed nodes; nobody knows what happened before this server.
         self._changed_at = time.time()
+        self._audit = AuditLog(settings)
         self._past = Past(settings.home / "runs")
         self._active: dict[str, Active] = {}
         self._lock = threading.RLock()
@@ -149,7 +151,12 @@ class Runs(Background):
             if active.run.verb == "backup" and not self._upkeep.vms().isdisjoint(active.run.about):
                 self._keep_up()
             self._active[active.run.id] = active
+            self._record(active.run, AuditResult.STARTED)
             self._launch_next()
+
+    def _record(self, run: Run, result: AuditResult) -> None:
+        if not run.check:
+            self._audit.record(AuditKind.TASK, run.author, run.title, result, id=run.id)
 
     def get(self, identity: str) -> Run:
         """Return a run. Raise Missing if there is none."""
@@ -316,6 +323,7 @@ class Runs(Background):
         active.listed = vms
         active.folder.create(run)
         self._active[run.id] = active
+        self._record(run, AuditResult.STARTED)
         self._upkeep.begin()
 
     def _options(self, active: Active) -> builtins.list[str]:
@@ -363,6 +371,7 @@ class Runs(Background):
     def _end(self, active: Active, run: Run) -> None:
         """Clean up after a run."""
         del self._active[run.id]
+        self._record(run, AuditResult(run.state))
         if active.process:
             active.process.wait()
         if active.changes and not run.upkeep:

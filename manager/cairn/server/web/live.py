@@ -26,7 +26,7 @@ from markupsafe import Markup
 from sse_starlette import EventSourceResponse
 
 from cairn.errors import Missing, Refused, Unavailable
-from cairn.server.access import CurrentUser, admit
+from cairn.server.access import CurrentUser, admit, refusal_for
 from cairn.server.manager import Manager, Parts
 from cairn.server.web.view import TEMPLATES, Look, View
 
@@ -88,7 +88,7 @@ def live(view: View, address: str) -> Markup:
     try:
         return Markup(found.render(view, path, query))
     except Unavailable as error:  # The rest of the page can still help.
-        return Markup(view.render("refused.html", problems=view.refusal(error)))
+        return Markup(view.render("refused.html", problems=refusal_for(view.user, error)))
 
 
 TEMPLATES.globals["live"] = live
@@ -194,5 +194,5 @@ async def _render(news: News, view: View, address: str) -> str:
         known = PARTS.get(address.partition("/")[0])
         if isinstance(error, Missing) and known and known.minor:
             return ""
-        problems = await run_in_threadpool(view.refusal, error)
+        problems = await run_in_threadpool(refusal_for, view.user, error)
         return view.render("refused.html", problems=problems, missing=isinstance(error, Missing))

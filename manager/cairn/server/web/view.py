@@ -21,6 +21,7 @@ from cairn.errors import Missing, Refused
 from cairn.models import Node, Problem, Role, State, User, Vm, VmState
 from cairn.server.access import CurrentUser, check_role, csrf_token, declared_for, refusal_for, state_for
 from cairn.server.access.rights import TENANTS
+from cairn.server.audit import trail
 from cairn.server.inventory import Declared
 from cairn.server.manager import Manager, Parts
 from cairn.server.overview import Overview
@@ -120,7 +121,8 @@ class View:
         return self.user.vms is None
 
     def refusal(self, error: Refused) -> list[Problem]:
-        """Return the reasons of a refusal, as far as the user may know them."""
+        """Return the reasons of a refusal, as far as the user may know them. The audit log learns of it."""
+        trail().refusal = error
         return refusal_for(self.user, error)
 
     def may(self, role: Role | str, vm: str | None = None) -> bool:

@@ -89,7 +89,7 @@ def test_the_history_has_who_and_where_but_no_keys(visit, manager):
         shell.close()
         assert wait(lambda: Shells(manager.settings).all[0].closed, 30, pause=0.02)
     assert "The page or the program was closed." in viewer.get(f"/history/{one['id']}").text
-    assert "hunter2" not in manager.shells.file.read_text()
+    assert "hunter2" not in "".join(one.read_text() for one in manager.settings.home.glob("audit/*.jsonl"))
     for query in ("", "who=ops1", "text=node1", "result=Shells on nodes"):
         assert "node1: root shell" in viewer.get(f"/history?{query}").text
     for query in ("who=ops2", "text=node3", "result=Not done", "result=Failures of nodes"):
@@ -139,14 +139,15 @@ def test_programs_and_pages_hear_that_a_node_does_not_answer(visit, manager):
 
 
 def test_no_shell_without_a_record(visit, manager):
-    manager.shells.file.mkdir()
+    (manager.settings.home / "audit").rename(manager.settings.home / "aside")
+    (manager.settings.home / "audit").touch()
     assert "can't record the shell" in refusal(visit("ops1"))[1]
 
 
 def test_a_damaged_record_is_kept_and_named(manager, caplog):
-    manager.shells.file.write_text("[{")
+    (manager.settings.home / "shells.json").write_text("[{")
     Shells(manager.settings).opened("node1", "ops1")
-    assert manager.shells.file.with_suffix(".damaged").read_text() == "[{"
+    assert (manager.settings.home / "shells.damaged").read_text() == "[{"
     assert "shells.json is damaged" in caplog.text
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from cairn.server.web.pages import (
     account,
     alerts,
+    audit,
     backups,
     cluster,
     clusters,
@@ -44,6 +45,7 @@ routers = [
         login,
         account,
         users,
+        audit,
         cluster,
         clusters,
         moves,

@@ -8,6 +8,7 @@ from fastapi.responses import HTMLResponse, RedirectResponse, Response
 from cairn.errors import Refused
 from cairn.server.access import address, csrf_token, log_in, log_out, openid
 from cairn.server.access.guard import inside
+from cairn.server.audit import trail
 from cairn.server.manager import Parts
 from cairn.server.web.predicted import Answers
 from cairn.server.web.view import TEMPLATES
@@ -16,6 +17,7 @@ router = APIRouter()
 
 
 def _form(parts: Parts, to: str, name: str = "", error: Refused | None = None) -> HTMLResponse:
+    trail().refusal = error
     ways = {"oidc": parts.users.people.oidc, "codes": bool(parts.users.factors.names())}
     html = TEMPLATES.get_template("pages/login.html").render(to=to, name=name, error=error, only_code=False, **ways)
     return HTMLResponse(html, error.status if error else 200)
@@ -41,6 +43,7 @@ def check(request: Request, parts: Parts, given: Answers) -> Response:
 
 
 def _code_form(request: Request, error: Refused | None = None) -> HTMLResponse:
+    trail().refusal = error
     html = TEMPLATES.get_template("pages/login.html").render(only_code=True, csrf=csrf_token(request), error=error)
     return HTMLResponse(html, error.status if error else 200)
 

@@ -30,6 +30,7 @@ SUBJECTS = (
     Subject("Images and CDs", "/images", "What new VMs are made from: cloud images, ISO files and uploads."),
     Subject("Networks", "/networks", "Bridges, VLANs, isolated networks, routers, and security groups as firewalls."),
     Subject("Users", "/users", "Who may log in, with which role; tenants and passwords.", False, Role.CHANGE),
+    Subject("Audit log", "/audit", "Logins, refusals, changes, tasks, consoles and shells.", False, Role.CHANGE),
 )
 router = APIRouter()
 
