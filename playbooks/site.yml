@@ -21,6 +21,7 @@
 - {name: Set up the backups that VMs can start from, ansible.builtin.import_playbook: steps/role.yml, vars: {_site_part: backup}, tags: [backup, vm]}
 - {name: Set up the second cluster, ansible.builtin.import_playbook: steps/role.yml, vars: {_site_part: mirror}, tags: [mirror, vm]}
 - {name: Run the VMs, ansible.builtin.import_playbook: steps/role.yml, vars: {_site_part: vm}, tags: vm}
+- {name: Send the journals, ansible.builtin.import_playbook: steps/role.yml, vars: {_site_part: base/journal}, tags: base}
 - {name: Set up the exporters, ansible.builtin.import_playbook: steps/role.yml, vars: {_site_part: monitoring}, tags: monitoring}
 - {name: Serve the names, ansible.builtin.import_playbook: steps/role.yml, vars: {_site_part: dns}, tags: [dns, vm]}
 - {name: Serve storage to others, ansible.builtin.import_playbook: steps/role.yml, vars: {_site_part: services}, tags: services}

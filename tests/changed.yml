@@ -394,6 +394,7 @@ first:
   - what: logins, certificates, uploads and alerts
     run: [test-servers]
     paths: ["manager/cairn/server/{people,acme.py,uploads.py}", "plugins/*/{,cluster/}*receivers.*", "roles/monitoring/*/{alertmanager*,mail.tmpl}"]
+  - {what: the syslog server, run: [test-servers], paths: ["roles/base/*/{*syslog*,journal.yml}", manager/cairn/server/audit]}
   - {what: Grafana, run: ["test-manager:grafana"], paths: ["roles/monitoring/*/grafana*", "manager/cairn/server/{monitoring,web/pages}/grafana.py"]}
   - {what: the console, run: [console], paths: ["manager/cairn/server/{web,forward,peers}"]}
   - {what: the API, run: [test-api], paths: ["manager/cairn/{server/api,server/access,models.py}"]}

@@ -1063,6 +1063,7 @@ class User(BaseModel):
     vms: list[str] | None = None  # only these VMs; None means all
     groups: list[str] = []  # in which a user of some VMs may create others
     via: str = ""  # the cluster through whose manager they come; `name` then ends with that, as in "bob via east"
+    needs_factor: bool = False  # this login can do nothing but set up the second factor that is required
 
 
 class Account(BaseModel):

@@ -49,6 +49,7 @@ def login(url: Url, *, user: Name = "", token: Given = "", fingerprint: Fingerpr
     if httpx.URL(url).scheme != "https" and httpx.URL(url).host not in {"localhost", "127.0.0.1"}:
         raise Refused(f"{url} would send your password in clear text. Use https://.")
     config = Config(url=url, certificate=_authority(url, fingerprint))
+    password = ""
     if not token:
         name = user or typer.prompt("Name", err=True)
         password = typer.prompt("Password", hide_input=True, err=True)
@@ -56,6 +57,9 @@ def login(url: Url, *, user: Name = "", token: Given = "", fingerprint: Fingerpr
             token = log_in(cairn, name, password)
     config.token = token
     with config.connect() as cairn:
+        if cairn.me().needs_factor:
+            say("This cluster requires a second factor.")
+            typer.echo(users.enrol(cairn, password or users.secret("Password")), err=True)
         me = cairn.me()
     config.save()
     return me

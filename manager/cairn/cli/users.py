@@ -10,6 +10,7 @@ import typer
 from cairn.cli.command import Yes, agree, command
 from cairn.cli.config import connect
 from cairn.cli.show import say
+from cairn.client import Cairn
 from cairn.errors import Refused
 from cairn.models import Account, AccountEdit, NewAccount, Role
 
@@ -106,8 +107,12 @@ def revoke(token: Annotated[str, typer.Argument(metavar="ID")]) -> None:
 @command(factor, "add")
 def add_factor() -> str:
     """Set up a second factor, and print the recovery codes."""
-    cairn = connect()
-    offer = cairn.offer_factor(secret("Password"))
+    return enrol(connect(), secret("Password"))
+
+
+def enrol(cairn: Cairn, password: str) -> str:
+    """Ask for an app's first code, and return the recovery codes."""
+    offer = cairn.offer_factor(password)
     say(f"Give your app this key:\n\n  {offer.secret}\n")
     codes = cairn.confirm_factor(typer.prompt("The code that it shows", err=True))
     say("Each of these works once instead of a code. They are not shown again.")

@@ -33,6 +33,7 @@ class Settings(BaseModel):
     grafana_socket: Path = Path("/run/cairn-grafana/socket")
     grafana_port: int | None = None  # where browsers reach Grafana, if it runs
     journal: Path | None = None  # the socket of syslog, which gets each entry of the audit log, too
+    require_factor: bool = False  # whether all people need a second factor
     shell: bool = True  # whether administrators may open a root shell on a node
     listen: str = "0.0.0.0"
     port: int = 443

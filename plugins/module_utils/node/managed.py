@@ -83,6 +83,7 @@ SERVICES = (
     "cairn-schedule.timer",
     "cairn-settle.timer",
     "cairn-stored.service",
+    "cairn-syslog.service",
     "cairn-tpm.service",
     "chrony.service",
     "corosync.service",

@@ -27,6 +27,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import (
     members,
     networks,
     nodes,
+    syslog,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.ceph import check_external, check_strangers
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
@@ -186,6 +187,7 @@ def check(inventory: Inventory, options: Options, problems: Problems, fetch: Fet
     values.check(inventory, problems, bad)
     ha_checks.check(inventory, problems, bad)
     manager.check(inventory, problems)
+    syslog.check(inventory, problems)
     backup.check(inventory, problems)
     quotas.check_limits(inventory, problems)
     if not inventory.nodes:

@@ -44,6 +44,7 @@ def packages(read: Read, *, monitored: bool, ceph: bool = True) -> list[str]:
         ((repository or "").startswith("nfs:"), ["nfs-common"]),
         *((True, base["base_pool_packages"].get(pool.get("kind"), [])) for pool in pools),
         (any(pool.get("iscsi") for pool in pools), ["open-iscsi"]),
+        (read("base_syslog"), base["base_syslog_packages"]),
         (read("network_dns"), ["knot"]),
         (read("mirror_sites"), base["base_mirror_packages"]),
         (isolated, base["base_ovn_packages"]),

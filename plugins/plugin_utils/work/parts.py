@@ -20,6 +20,7 @@ FOLLOWERS: dict[str, tuple[str, ...]] = {
     "backup": (),
     "mirror": ("vm", "dns"),
     "vm": ("dns",),  # OVN chooses the addresses of new VMs.
+    "base/journal": (),
     "monitoring": (),
     "dns": (),
     "services": (),

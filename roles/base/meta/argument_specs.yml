@@ -28,6 +28,27 @@ argument_specs:
           - Names or addresses of time servers, in addition to those that Debian configures.
           - If no time server can be reached, the nodes follow the clock of one node, so that Ceph's monitors agree on the time.
           - The nodes serve the time to each other and to Ceph's network, on UDP port 123.
+      base_syslog:
+        type: dict
+        version_added: 2.0.0
+        description:
+          - A syslog server to which the nodes send their journals over TLS. The manager sends its journal, with the audit log, where the first node does.
+          - While the server can't be reached, up to 256 MiB of lines wait on each machine's disk.
+        options:
+          server:
+            type: str
+            required: true
+            description: Its name or IP address.
+          port:
+            type: int
+            default: 6514
+            description: Its TCP port.
+          name:
+            type: str
+            description: The name that its certificate must have. The default is C(server), which then can't be an IP address.
+          authority:
+            type: str
+            description: The certificate of the authority that has signed the server's, as PEM text. By default, Debian's public authorities count.
       base_sysctl:
         type: dict
         default: {}

@@ -29,6 +29,11 @@
     tasks_from: units
   when: (cairn_plan.ovn is not none or cairn_plan.evpn is not none) and inventory_hostname in cairn_plan.nodes
 
+# Debian's own instance would write the whole journal once more, to /var/log.
+- name: Keep rsyslog's own service off
+  ansible.builtin.systemd_service: {name: rsyslog.service, masked: true}
+  when: "'rsyslog' in base_missing_packages and __base_syslog is truthy"
+
 # The apt-get of a killed run may still be at work, and a power cut leaves packages half installed.
 - name: Finish an interrupted package installation
   ansible.builtin.command: dpkg --configure -a --force-confdef --force-confold

@@ -62,6 +62,9 @@ base_ovn_packages: [openvswitch-switch, ovn-central, ovn-host, python3-openvswit
 # For network_bgp, and for overlays with EVPN.
 base_bgp_packages: [frr, frr-pythontools]
 
+# Installed only with base_syslog.
+base_syslog_packages: [ca-certificates, rsyslog, rsyslog-openssl]
+
 # A node is either a full member of the cluster or a remote node; the packages of the two conflict.
 base_missing_packages: >-
   {{ cairn_node.missing_packages
@@ -103,4 +106,5 @@ __base_hosts: |
   {% for name, node in cairn_plan.addresses.items() %}
   {{ node.storage_ip }} {{ name }}
   {% endfor %}
+__base_syslog: "{{ lookup('cairn.hci.checked', 'base_syslog', host=inventory_hostname if inventory_hostname in groups['nodes'] else groups['nodes'] | first) }}"
 __base_kernel: "{{ cairn_plan.nodes[inventory_hostname].kernel }}"

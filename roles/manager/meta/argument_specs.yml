@@ -26,7 +26,7 @@ argument_specs:
             type: str
             description:
               - The claim C(sub) of the user's account at the provider in O(manager_oidc). No other account can then be this user.
-              - A user with a password or with tokens needs it in order to log in there. A refused login shows it.
+              - A user with a password, tokens or SSH keys needs it in order to log in there; with O(manager_ldap), each user does. A refused login shows it.
           role:
             type: str
             choices: [look, operate, change]
@@ -237,6 +237,14 @@ argument_specs:
         description:
           - The password with which parts of the inventory are encrypted. The manager needs it to run playbooks.
           - Pass it with C(-e), or encrypt it with itself. It never leaves the manager.
+      manager_require_factor:
+        type: bool
+        default: false
+        version_added: 2.0.0
+        description:
+          - Whether everybody who logs in needs a second factor, also users of O(manager_ldap) and O(manager_oidc).
+          - A user without one is led to set it up at the next login. Until then, their tokens and SSH keys don't work.
+          - Programs are exempt. These are users with C(tokens), and with neither C(password) nor C(oidc_subject).
       manager_shell:
         type: bool
         default: true

@@ -19,6 +19,11 @@
     tasks_from: packages
   when: cairn_node.missing_packages | length > 0 or cairn_node.packages_interrupted
 
+- name: Send the journal where the nodes do
+  ansible.builtin.include_role:
+    name: cairn.hci.base
+    tasks_from: journal
+
 # The rest can't be predicted without the packages.
 - name: Set up the manager
   ansible.builtin.include_tasks: setup.yml

@@ -31,7 +31,8 @@ manager_order: "{{ lookup('cairn.hci.checked', 'manager_acme') or {} }}"
 # Only for those who use them.
 manager_optional_packages: >-
   {{ (['python3-ldap', 'ca-certificates'] if manager_directory else []) + (['certbot'] if manager_order else [])
-     + (['python3-certbot-dns-' ~ manager_order.dns] if manager_order.dns is defined else []) }}
+     + (['python3-certbot-dns-' ~ manager_order.dns] if manager_order.dns is defined else [])
+     + (['ca-certificates', 'rsyslog', 'rsyslog-openssl'] if lookup('cairn.hci.checked', 'base_syslog', host=groups['nodes'] | first) else []) }}
 
 # With the playbook's own key, files that are right need no connection.
 manager_digest_key: "{{ preflight_digest_key | default('manager') }}"

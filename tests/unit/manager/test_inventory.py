@@ -80,3 +80,11 @@ def test_old_names_are_edited_in_place(bring: Bring, edit: Edit, line: str) -> N
     diff, problems = bring({"hosts": OLD_NAMES}).preview([edit])
     assert problems == []
     assert line in diff.splitlines()
+
+
+def test_a_wrong_syslog_server_is_refused(inventory):
+    def problems(server):
+        edit = Edit(host="node1", group="nodes", settings={"base_syslog": {"server": server}})
+        return [one.field for one in inventory.draft([edit], inventory.head()).problems]
+
+    assert (problems("logs.example.com"), problems("logs:514")) == ([], ["base_syslog"])

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hmac
+import re
 from collections.abc import Callable
 from typing import Annotated, cast
 from urllib.parse import urlsplit
@@ -16,6 +17,7 @@ from cairn.server.audit import trail
 from cairn.server.manager import Parts
 from cairn.server.peers.addresses import prefix_of
 from cairn.server.peers.glance import ROUTE
+from cairn.server.people.factors import NEEDS_FACTOR
 from cairn.server.people.person import Person
 from cairn.server.people.sessions import fingerprint
 from cairn.server.people.visit import visit_in
@@ -24,6 +26,12 @@ COOKIE = "__Host-cairn"
 # All other paths need a login. The metrics are only for programs on this machine, and ROUTE for other managers.
 PUBLIC = ("/login", "/api/v1/login", "/metrics", ROUTE)
 HARMLESS = ("GET", "HEAD", "OPTIONS")
+# All that is open to who lacks the second factor that is required.
+ENROLMENT = re.compile(r"/logout|(/api/v1/users)?/me(/factor(/confirm|/remove)?)?")
+
+
+class NeedsFactor(Forbidden):
+    """A page answers this with the way to set one up."""
 
 
 def identify(connection: HTTPConnection, parts: Parts) -> None:
@@ -36,10 +44,13 @@ def identify(connection: HTTPConnection, parts: Parts) -> None:
     user = parts.users.token(token) if token else None
     trail().who = user.name if user else ""
     # Not `connection.url`, of which the header "Host" is a part.
-    if not user and not connection.scope["path"].startswith(PUBLIC):
+    path = connection.scope["path"]
+    if not user and not path.startswith(PUBLIC):
         if visit := visit_in(token):
             parts.users.visitor(visit)  # It says why not.
         raise NotLoggedIn("The token is not valid any more. Log in again." if token else "Log in first.")
+    if user and user.needs_factor and not (path.startswith(PUBLIC) or ENROLMENT.fullmatch(path)):
+        raise NeedsFactor(NEEDS_FACTOR)
     connection.state.user = user
     connection.state.secret = token
     connection.state.program = program

@@ -144,7 +144,7 @@ def person_of(users: Users, provider: OpenId, sources: Sequence[Mapping[str, Any
         raise Forbidden(_lacks(provider, "name_claim", sources))
     declared = users.people.called(name := str(name))
     trail().begin_login(name)
-    if declared and not declared.accepts(subject := claim(sources, "sub")):
+    if declared and not declared.accepts(subject := claim(sources, "sub"), has_directory=bool(users.directory)):
         raise Forbidden(
             f"The manager has its own user {declared.name}. If that is you, log in with your password, or let "
             f"somebody set oidc_subject: '{subject}' for you in manager_users."

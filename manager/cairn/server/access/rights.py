@@ -9,6 +9,7 @@ from typing import Any
 from cairn.errors import Forbidden, Missing, Refused
 from cairn.models import Change, Edit, Role, Run, User, Verb
 from cairn.server.access.scope import check_vm, no_vm
+from cairn.server.inventory.inherited import like_original
 from cairn.server.inventory.origin import FROM, copied_interfaces, only_plugs
 from cairn.server.manager import Manager
 from cairn.server.people import ITSELF, Users
@@ -116,6 +117,9 @@ def check_source(users: Users, user: User, edit: Edit) -> None:
     vm, point = (found["vm"] or edit.host, found["point"] or "") if found else ("", "")
     if vm not in (user.vms or []):
         raise Missing(f"There is no VM {vm}.")
+    # Only a new VM gets the interfaces of its original.
+    if not edit.new and vm != edit.host:
+        raise Forbidden(f"{edit.host}: only a new VM can be a copy of {vm}. Create one.")
     if found and found["backup"]:
         check_point(users, user, vm, point)
 
@@ -137,6 +141,9 @@ def check_change(users: Users, user: User, change: Change) -> None:
         if tenancy.restores(change.id, user.name):  # The VM gets back what others had set, too.
             edits = [edit.model_copy(update={"settings": {}}) for edit in edits]
     check_edits(users, user, edits)
+    for edit in [] if user.vms is None else edits:
+        if edit.host not in users.declared.vms and like_original(users.inventory, edit) != edit:
+            raise Forbidden(f"{edit.host}: the networks of its original have changed meanwhile. Make the copy again.")
 
 
 def may_change(users: Users, user: User, change: Change) -> bool:

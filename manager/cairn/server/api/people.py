@@ -73,14 +73,14 @@ def change_password(given: NewPassword, request: Request, parts: Parts, user: Ow
 @router.post("/users/me/factor", status_code=201)
 def offer_factor(proof: Proof, request: Request, parts: Parts, user: Owner) -> NewFactor:
     """Begin to set up a second factor. It counts when you have confirmed it."""
-    parts.users.confirm(user.name, proof.password, address(request))
-    return parts.users.factors.offer(user.name, f"cairn {request.url.hostname}")
+    issuer = f"cairn {request.url.hostname}"
+    return parts.users.offer_factor(user.name, request.state.secret, proof.password, address(request), issuer)
 
 
 @router.post("/users/me/factor/confirm")
-def confirm_factor(given: Code, parts: Parts, user: Owner) -> RecoveryCodes:
+def confirm_factor(given: Code, request: Request, parts: Parts, user: Owner) -> RecoveryCodes:
     """Turn on the second factor with the first code of your app."""
-    return RecoveryCodes(codes=parts.users.factors.confirm(user.name, given.code))
+    return RecoveryCodes(codes=parts.users.confirm_factor(user.name, request.state.secret, given.code))
 
 
 @router.post("/users/me/factor/remove", status_code=204, response_model=None)

@@ -26,6 +26,7 @@ from cairn.server.people.sessions import fingerprint
 
 STEP = 30  # seconds for which a code is shown
 SPARE = 8  # recovery codes
+NEEDS_FACTOR = "This cluster requires a second factor. Log in to the console or with 'cairn login' to set one up."
 WRONG = "The code is wrong, or was used already. Wait for the next one, and check the clock of the app's device."
 
 

@@ -32,9 +32,20 @@ class Person(BaseModel):
     tokens: list[DeclaredToken] = []
     oidc_subject: str = ""  # the claim sub of the only account at the provider that is this user
 
-    def accepts(self, subject: object) -> bool:
-        """Whether an account at the provider with this user's name is this user. A local one needs more than a name."""
-        return subject == self.oidc_subject if self.oidc_subject else not (self.password or self.tokens)
+    @property
+    def is_from_outside(self) -> bool:
+        """Whether the entry only gives rights to a name of the directory or the provider."""
+        return not (self.password or self.tokens or self.oidc_subject)
+
+    def accepts(self, subject: object, *, has_directory: bool) -> bool:
+        """Whether an account at the provider is this user. Who has another way in needs more than the same name."""
+        if self.oidc_subject:
+            return subject == self.oidc_subject
+        return self.is_from_outside and not (self.ssh_keys or has_directory)
+
+    def logs_in(self, *, has_directory: bool) -> bool:
+        """Whether somebody can log in as this user, unlike a program with only tokens or SSH keys."""
+        return bool(self.password or self.oidc_subject or (has_directory and self.is_from_outside))
 
     def stamp(self) -> str:
         """Change whenever the user has to log in again."""

@@ -32,6 +32,7 @@ class Session(BaseModel):
     directory: bool = False  # it was the latter
     role: Role | None = None  # the most that it may do
     creators: list[str] = []  # the fingerprints of the session that created it, of that one's creator, and so on
+    enrols: bool = False  # it began without the second factor that is required
     logged_out: bool = False  # it has no secret any more, and only gives its rights to work that still waits
 
     def holds(self, now: datetime) -> bool:

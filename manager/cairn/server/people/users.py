@@ -9,7 +9,7 @@ from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING
 
 from cairn.errors import Forbidden, NotLoggedIn, Refused
-from cairn.models import Problem, Program, Role, Trust, User
+from cairn.models import NewFactor, Problem, Program, Role, Trust, User
 from cairn.server.audit import trail
 from cairn.server.inventory.declared import Declared
 from cairn.server.inventory.quotas import only_for
@@ -41,7 +41,7 @@ class Users:
 
     def __init__(self, settings: Settings, inventory: Inventory, cluster: Cluster) -> None:
         self._settings = settings
-        self._inventory = inventory
+        self.inventory = inventory
         self._cluster = cluster
         self._attempts = Attempts()
         self.roster = Roster(settings, inventory)
@@ -62,7 +62,7 @@ class Users:
     @property
     def declared(self) -> Declared:
         """What the inventory declares."""
-        return self._inventory.declared()
+        return self.inventory.declared()
 
     @property
     def groups(self) -> dict[str, list[str]]:
@@ -98,6 +98,32 @@ class Users:
         except NotLoggedIn:
             raise Refused(Problem(text="This is not your password.", field="password")) from None
 
+    def offer_factor(self, name: str, secret: str, password: str, address: str, issuer: str) -> NewFactor:
+        """Begin to set up a second factor, for who gives their password or has just come from the provider."""
+        if not self.is_vouched_for(secret):
+            self.confirm(name, password, address)
+        return self.factors.offer(name, issuer)
+
+    def is_vouched_for(self, secret: str) -> bool:
+        """Whether a browser's login at the provider stands in for a password, because a second factor is required."""
+        session = self.sessions.find(secret)
+        by_provider = session and session.person and not session.directory and not session.creators
+        return bool(by_provider and self._settings.require_factor)
+
+    def confirm_factor(self, name: str, secret: str, code: str) -> list[str]:
+        """Turn on a second factor, and return its recovery codes. Other logins that were waiting for it end."""
+        codes = self.factors.confirm(name, code)
+        if session := self.sessions.find(secret):
+            self.sessions.replace(secret, session.model_copy(update={"enrols": False}))
+        self.sessions.end(*(key for key, one in self.sessions.of(name).items() if one.enrols))
+        return codes
+
+    def _lacks_factor(self, name: str) -> bool:
+        return self._settings.require_factor and not self.factors.has(name)
+
+    def _must_enrol(self, person: Person) -> bool:
+        return self._lacks_factor(person.name) and person.logs_in(has_directory=self._settings.ldap.exists())
+
     def remove_factor(self, name: str, code: str) -> None:
         """Remove a second factor for who shows that they have it."""
         if self.factors.has(name) and not self._check_code(name, code):
@@ -119,6 +145,7 @@ class Users:
             end=now + BROWSER if outside else None,
             person=person if outside else None,
             directory=outside and not by_provider,
+            enrols=self._lacks_factor(person.name),
         )
         session = self._stamped(session if isinstance(title, str) else _for_program(session, person.role, title))
         if (self.people.called(person.name) or person).stamp() != person.stamp():
@@ -171,11 +198,14 @@ class Users:
             user = self._user(session.person or self.person(session.name)) if self._holds(session) else None
             if user and session.role:
                 user.role = min(user.role, session.role, key=RANK.index)
+            if user:
+                user.needs_factor = self._lacks_factor(user.name) or (session.enrols and self._settings.require_factor)
             return user
         key = fingerprint(text)
         for person in self.people.users:
             if any(hmac.compare_digest(key, token.hash.lower()) for token in person.tokens):
-                return self._user(person)
+                user = self._user(person)
+                return user and user.model_copy(update={"needs_factor": self._must_enrol(person)})
         return None
 
     def visit(self, user: User, secret: str) -> Visit:
@@ -186,12 +216,14 @@ class Users:
 
     def visitor(self, visit: Visit) -> User:
         """Return for whom another manager asks, with no more rights than they and its trust have here."""
-        trust = trust_for(self._inventory, visit)
+        trust = trust_for(self.inventory, visit)
         user = self._through(trust, visit.name)
         if not user:
             raise Forbidden(f"This cluster has no user {visit.name} who may come from {trust.name}.")
         if self.factors.has(visit.name) and not visit.factor:
             raise Forbidden(f"You have a second factor in this cluster; set one up in {trust.name}, too.")
+        if self._settings.require_factor and not visit.factor:
+            raise Forbidden(f"This cluster requires a second factor; set one up in {trust.name}.")
         user.role = min(user.role, visit.role, key=RANK.index)
         return user
 
@@ -210,7 +242,7 @@ class Users:
         """
         person, via, cluster = name.partition(VIA)
         if via and not self.sessions.of(name):
-            return next((self._through(one, person) for one in trusts(self._inventory) if one.name == cluster), None)
+            return next((self._through(one, person) for one in trusts(self.inventory) if one.name == cluster), None)
         sessions = sorted(self._valid(name).values(), key=lambda one: one.end or one.created, reverse=True)
         return self._user(self.person(name) or next((session.person for session in sessions if session.person), None))
 
@@ -220,7 +252,7 @@ class Users:
 
     def has_remains(self, vm: str) -> bool:
         """Tell whether there may be disks or backups of a removed VM: the next one with its name can ask for them."""
-        edits = [edit for change in self._inventory.log(vm) for edit in change.edits if edit.host == vm]
+        edits = [edit for change in self.inventory.log(vm) for edit in change.edits if edit.host == vm]
         kept = any(edit.remove and not edit.settings.get("vm_delete_disks") for edit in edits)
         return kept or self._cluster.has_remains(vm)
 
@@ -258,7 +290,7 @@ class Users:
         if not member:
             return None
         if declared := self.people.called(member.name):
-            return None if declared.password else declared
+            return declared if declared.is_from_outside else None
         if not member.roles:
             raise Forbidden(f"{member.name} has no rights here, because none of their groups is in manager_ldap.roles.")
         return Person(name=member.name, role=max(member.roles, key=RANK.index))
@@ -295,13 +327,13 @@ class Users:
             return None
         if person.vms is None:
             return User(name=person.name, role=person.role)
-        declared = self._inventory.declared()
+        declared = self.inventory.declared()
         vms = {vm for name in person.vms for vm in declared.groups.get(name, [name])}
         own = [name for name in person.vms if name in declared.groups]
         tenancy = Tenancy(
             person.vms,
             declared.vms.keys(),
-            self._inventory.history.list,
+            self.inventory.history.list,
             lambda: (vm.name for vm in self._cluster.state(watching=False).vms),
             lambda: only_for(declared, vms, [person.name, *own]),
         )

@@ -11,6 +11,7 @@ from starlette.staticfiles import StaticFiles
 
 from cairn.errors import NotLoggedIn, Refused
 from cairn.models import Problem
+from cairn.server.access.guard import NeedsFactor
 from cairn.server.settings import Settings
 from cairn.server.web import live
 from cairn.server.web.pages import routers
@@ -37,6 +38,8 @@ def error_page(request: Request, error: Refused, problems: list[Problem]) -> Res
         page = urlsplit(str(request.url) if is_page else request.headers.get("referer", "/"))
         login = f"/login?to={quote(urlunsplit(('', '', page.path, page.query, '')))}"
         return Response(headers={"HX-Redirect": login}) if from_page else RedirectResponse(login, 303)
+    if isinstance(error, NeedsFactor):
+        return Response(headers={"HX-Redirect": "/me"}) if from_page else RedirectResponse("/me", 303)
     template = TEMPLATES.get_template("drawers/error.html" if from_page else "pages/error.html")
     answer = HTMLResponse(template.render(problems=problems), error.status)
     if from_page:  # The drawer says it, wherever the answer was to go.

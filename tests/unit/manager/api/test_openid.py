@@ -10,8 +10,9 @@ from typing import Any
 
 import httpx
 import pytest
-from cairn.models import Role
+from cairn.models import AuditSearch, Role
 from cairn.server.access import openid
+from cairn.server.audit import AuditLog
 from cairn.server.manager import Manager
 from cairn.server.people.person import DeclaredToken, OpenId, People, Person
 from fastapi.testclient import TestClient
@@ -19,6 +20,7 @@ from fastapi.testclient import TestClient
 from ..conftest import Visit
 from .provider import Provider
 from .test_people import code
+from .test_required_factor import enrol
 
 ME = "/api/v1/users/me"
 
@@ -215,3 +217,26 @@ def test_the_code_comes_too_late(visit, provider, manager, monkeypatch, edit):
         monkeypatch.setattr(openid, "PATIENCE", timedelta(0))
     assert client.post(page, data={"code": spare[0]}).status_code in {401, 403}
     assert client.get(ME).status_code == 401
+
+
+@pytest.mark.parametrize("other_way", ["ssh_keys", "directory"])
+def test_a_namesake_is_not_who_has_another_way_in(visit, provider, manager, other_way):
+    rewrite(manager, oidc_subject="", password="", tokens=[], ssh_keys=["ssh-ed25519 AAAA"] * (other_way == "ssh_keys"))
+    if other_way == "directory":
+        manager.settings.ldap = manager.settings.home / "ldap.json"
+        manager.settings.ldap.write_text('{"urls": [], "base": "dc=test"}')
+    provider.person = {"preferred_username": "ops1", "groups": "staff"}
+    assert "set oidc_subject" in log_in(visit()).text
+    (entry,) = AuditLog(manager.settings).search(AuditSearch(kind="login"))
+    assert (entry.who, entry.what, entry.result) == ("ops1", "GET /login/oidc/answer", "refused")
+
+
+@pytest.mark.parametrize("name", ["eve", "ops1"])
+def test_a_required_factor_is_set_up_after_the_provider(visit, provider, manager, name):
+    manager.settings.require_factor = True
+    provider.person, client = {"preferred_username": name, "groups": "staff"}, visit()
+    log_in(client)
+    enrol(client)
+    assert log_in(visit()).headers["location"] == "/login/code"
+    (entry,) = AuditLog(manager.settings).search(AuditSearch(kind="login"))
+    assert (entry.who, entry.result) == (name, "done")

@@ -61,3 +61,35 @@ def test_a_tenant_plugs_in_a_cable_and_changes_nothing_else_about_it(site, tenan
     declared = site.inventory.declared()
     assert declared.lean("vm_nics", declared.vms["web1"]["vm_nics"]) == [plugged]
     assert "/plug" not in tenant.get("/vms/web1").text
+
+
+def test_no_other_vm_becomes_a_copy(site, tenant):
+    """It would get the disks as soon as it has none, and keep its own networks."""
+    copy = {"settings": {"vm_from": "web1"}}
+    for edits in (
+        [{"host": "web9", "new": True, "group": "shop"}, {"host": "web9", **copy}],
+        [{"host": "web2", **copy}],
+        [{"host": "shop", "whole_group": True, **copy}],
+    ):
+        assert tenant.post("/api/v1/changes", json={"edits": edits}).status_code in (403, 404)
+
+
+def test_a_copy_that_was_proposed_earlier_stays_out_of_the_old_network(site):
+    admin, tenant = site.user("ops1"), site.user("shop1")
+    change = site.propose(tenant, host="web9", new=True, group="shop", settings={"vm_from": "web1"})
+    nics = {"vm_nics": [{"network": "dmz"}], "ansible_host": "198.51.100.5"}
+    assert site.apply(admin, site.propose(admin, host="web1", settings=nics)) == "applied"
+    assert "have changed meanwhile" in str(site.post(tenant, f"changes/{change}/apply", 403))
+
+
+def test_security_groups_and_no_network_at_all(site):
+    admin, tenant = site.user("ops1"), site.user("shop1")
+    group = {"kind": "security-group", "name": "closed", "new": True}
+    assert site.apply(admin, site.post(admin, "networks/changes", 201, group)["id"]) == "applied"
+    for number, nics in enumerate(([{"network": "lan", "groups": ["closed"]}], [])):
+        assert site.apply(admin, site.propose(admin, host="web1", settings={"vm_nics": nics})) == "applied"
+        change = site.propose(tenant, host=f"copy{number}", new=True, group="shop", settings={"vm_from": "web1"})
+        assert site.apply(tenant, change) == "applied"
+        declared = site.inventory.declared()
+        assert declared.lean("vm_nics", declared.vms[f"copy{number}"]["vm_nics"]) == nics
+    site.post(tenant, "runs", 403, {"verb": "clone", "answers": {"vm": "web1", "new_name": "web7"}})

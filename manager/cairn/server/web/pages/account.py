@@ -32,7 +32,9 @@ def _page(view: View, form: str = "", error: Refused | None = None, **news: Any)
     logins, person = users.logins(view.user.name), users.person(view.user.name)
     has_password = bool(person and person.password)
     answer = view.page(
-        "pages/account.html",
+        "pages/enrol.html" if view.user.needs_factor else "pages/account.html",
+        asks_password=not users.is_vouched_for(view.request.state.secret),
+        is_required=view.parts.settings.require_factor,
         sessions=sorted(logins.items(), key=lambda pair: pair[1].used, reverse=True),
         this=this,
         has_password=has_password,
@@ -79,8 +81,10 @@ def change_password(view: Look, user: Owner, given: Answers) -> Response:
 def offer_factor(view: Look, user: Owner, given: Answers) -> Response:
     """Show the secret for an app."""
     try:
-        view.parts.users.confirm(user.name, given.get("password", ""), address(view.request))
-        offer = view.parts.users.factors.offer(user.name, f"cairn {view.request.url.hostname}")
+        secret, issuer = view.request.state.secret, f"cairn {view.request.url.hostname}"
+        offer = view.parts.users.offer_factor(
+            user.name, secret, given.get("password", ""), address(view.request), issuer
+        )
     except Refused as error:
         return _page(view, "factor", error)
     picture = segno.make_qr(offer.uri).svg_data_uri(scale=4, light="#fff")
@@ -92,7 +96,7 @@ def offer_factor(view: Look, user: Owner, given: Answers) -> Response:
 def confirm_factor(view: Look, user: Owner, given: Answers) -> Response:
     """Turn on the second factor, and show the recovery codes."""
     try:
-        codes = view.parts.users.factors.confirm(user.name, given.get("code", ""))
+        codes = view.parts.users.confirm_factor(user.name, view.request.state.secret, given.get("code", ""))
     except Refused as error:
         return _page(view, "factor", error)
     OFFERS.pop(fingerprint(view.request.state.secret), None)
@@ -107,7 +111,7 @@ def remove_factor(view: Look, user: Owner, given: Answers) -> Response:
     except Refused as error:
         return _page(view, "factor", error)
     OFFERS.pop(fingerprint(view.request.state.secret), None)
-    return _done(view, said="You log in without a second factor.")
+    return _done(view, said="Your second factor is off.")
 
 
 @router.post("/me/tokens")
