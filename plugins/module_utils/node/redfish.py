@@ -107,7 +107,8 @@ class Redfish:
         self.connection.timeout = max(self.end - time.monotonic(), 0.1)
         if not self.connection.sock:
             self.connection.connect()
-            shown = hashlib.sha256(self.connection.sock.getpeercert(binary_form=True)).digest().hex(":").upper()
+            certificate = self.connection.sock.getpeercert(binary_form=True) or b""
+            shown = hashlib.sha256(certificate).digest().hex(":").upper()
             if self.pin not in {TRUSTED, UNCHECKED, shown}:
                 self.close()
                 raise OtherCertificate(shown)
