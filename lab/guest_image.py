@@ -22,7 +22,7 @@ TOOLS = {"cpio": "cpio", "qemu-img": "qemu-utils", **boot_disk.TOOLS}
 PACKAGES = [
     *("linux-image-cloud-amd64", "busybox-static", "e2fsprogs", "cloud-init", "cloud-guest-utils", "qemu-guest-agent"),
     *("systemd-sysv", "systemd-resolved", "udev", "dbus", "openssh-server", "python3", "sudo", "ca-certificates"),
-    *("iproute2", "iputils-ping", "netbase", "procps", "less"),
+    *("iproute2", "iputils-ping", "login", "netbase", "procps", "less"),
 ]
 
 # The minimum; see _size().

@@ -10,6 +10,7 @@ from selenium.webdriver.common.keys import Keys
 
 from tests.console.steps import terminal_text
 from tests.lab.day.user import RUN_SECONDS
+from tests.lab.harness import ROOT
 
 pytestmark = [pytest.mark.lab("default"), pytest.mark.story]
 TENANT = "acme"
@@ -17,12 +18,21 @@ TENANTS_PASSWORD = "a password of the lab"
 VM = "acme1"
 VMS_PASSWORD = "typed-last-4711"
 GROUP = "acme-web"
-# The lab has no DHCP for it, and the guest waits two minutes for an address.
+IMAGE = ROOT / "build/lab/guest-debian-13.qcow2"
 BOOT_SECONDS = 600
 
 
-def set_quota(day, quotas):
-    day.apply(day.cairn.propose(Edit(host="nodes", whole_group=True, settings={"preflight_quotas": quotas})))
+def prepare(day):
+    """Give the tenant a system, addresses, and room for one more GiB of memory."""
+    day.apply(day.cairn.add_image("trixie", day.cairn.upload(IMAGE).id))
+    room = sum(vm.memory for vm in day.cairn.vms() if vm.declared) // 2**20 + 1024
+    settings = {
+        "preflight_quotas": {"vms": {"memory": f"{room}MiB"}},
+        "network_bridges": {"lan": {"ports": ["eno1"], "pool": f"{day.address(150)}-{day.address(159)}"}},
+    }
+    day.apply(day.cairn.propose(Edit(host="nodes", whole_group=True, settings=settings)))
+    day.cairn.add_account(NewAccount(name=TENANT, password=TENANTS_PASSWORD, role=Role.CHANGE, vms=["vms"]))
+    day.settle()
 
 
 def open_serial_console(user):
@@ -36,15 +46,12 @@ def await_prompt(user, pattern, patience=120):
 
 
 def test_a_tenant_creates_a_vm_with_a_password_within_a_quota(user, day):
-    room = sum(vm.memory for vm in day.cairn.vms() if vm.declared) // 2**20 + 1024
-    set_quota(day, {"vms": {"memory": f"{room}MiB"}})
-    day.cairn.add_account(NewAccount(name=TENANT, password=TENANTS_PASSWORD, role=Role.CHANGE, vms=["vms"]))
-    day.settle()
+    prepare(day)
     user.log_in(TENANT, TENANTS_PASSWORD)
     user.begin("a tenant creates a VM")
     user.click("New VM")
     user.type("Name", VM)
-    user.pick("System", "Debian 13")
+    user.pick("System", "Trixie")
     user.one('.sizes label:has([value=""])').click()
     user.type("Disk", "4G")
     user.type("Memory", "16G")
@@ -55,7 +62,7 @@ def test_a_tenant_creates_a_vm_with_a_password_within_a_quota(user, day):
     user.predict(f"chpasswd.*{VM} is created", "Create")
     user.confirm("Create", lambda: day.home(VM))
 
-    user.wait(lambda: "login:" in day.said(VM), "the login of the guest", BOOT_SECONDS)
+    user.wait(lambda: re.search(r"Cloud-init .* finished", day.said(VM)), "the first boot of the guest", BOOT_SECONDS)
     keyboard = open_serial_console(user)
     keyboard.send_keys(Keys.ENTER)
     for prompt, answer in (("login:", "debian"), ("Password:", VMS_PASSWORD)):

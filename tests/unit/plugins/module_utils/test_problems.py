@@ -212,8 +212,9 @@ def test_no_code_reads_the_words_of_our_errors() -> None:
     tests = re.compile(r'(?:"([^"]*)" (?:not )?in str\(error\)|str\(error\)\.(?:starts|ends|remove|partition))')
     files = [*ROOT.glob("plugins/**/*.py"), *ROOT.glob("manager/cairn/**/*.py")]
     found = {words for path in files if "str(error)" in (text := path.read_text()) for words in tests.findall(text)}
-    # These are the words of OpenSSL, librbd, restic, Ansible and Python.
-    assert found <= {"CERTIFICATE_VERIFY_FAILED", "errno 110", "no matching ID", "hostvars", "'utf-8' codec"}
+    # These are the words of OpenSSL, librbd, restic, Ansible, Python and ssh.
+    foreign = {"CERTIFICATE_VERIFY_FAILED", "errno 110", "no matching ID", "hostvars", "'utf-8' codec"}
+    assert found <= foreign | {"host key verification failed"}
 
 
 @pytest.mark.parametrize(("backups", "expected"), [(True, {"undeclared:old": False, "no_backup": False}), (False, {})])
