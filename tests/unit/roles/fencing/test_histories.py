@@ -152,16 +152,32 @@ HISTORIES = {
     outage: (20, ["usual", "etcd"]),
     power_cut: (10, ["usual", "five"]),
 }
+# On the other clusters, which only differ in numbers and watchdogs, all but the first histories are slow tests.
+MAIN_CLUSTERS = ("usual", "no BMC", "etcd")
+FIRST_HISTORIES = 30
 
 
-def run(history, kind, loaded):
-    for seed in range(SCALE * HISTORIES[history][0]):
+def cases():
+    for history, (count, kinds) in HISTORIES.items():
+        for kind in kinds:
+            name = f"{history.__name__}-{kind}"
+            if kind in MAIN_CLUSTERS or count <= FIRST_HISTORIES:
+                yield pytest.param(history, kind, slice(None), id=name)
+            else:
+                yield pytest.param(history, kind, slice(FIRST_HISTORIES), id=name)
+                yield pytest.param(
+                    history, kind, slice(FIRST_HISTORIES, None), id=f"{name}-more", marks=pytest.mark.slow
+                )
+
+
+def run(history, kind, loaded, seeds):
+    for seed in range(SCALE * HISTORIES[history][0])[seeds]:
         history(Cluster(loaded, plan(kind)["ha"], f"{kind} {seed}", in_etcd=plan(kind)["ceph"] is None))
 
 
-@pytest.mark.parametrize(("history", "kind"), [(one, kind) for one, of in HISTORIES.items() for kind in of[1]])
-def test_histories(history, kind):
-    run(history, kind, programs.load())
+@pytest.mark.parametrize(("history", "kind", "seeds"), list(cases()))
+def test_histories(history, kind, seeds):
+    run(history, kind, programs.load(), seeds)
 
 
 MUTATIONS = [
@@ -190,4 +206,4 @@ def test_the_histories_find_a_mistake(mutation):
     *change, history, kind, finding = mutation
     loaded = programs.load(change)
     with pytest.raises(AssertionError, match=f"^.*{finding}"):
-        run(history, kind, loaded)
+        run(history, kind, loaded, slice(None))

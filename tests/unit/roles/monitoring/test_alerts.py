@@ -449,13 +449,16 @@ def promtool_test(case: Case) -> dict[str, Any]:
         }
         for series, alerts in ((case.fires, [expected]), (case.quiet, []))
     ]
-    return {"rule_files": [str(RULES)], "evaluation_interval": step, "tests": tests}
+    return {"rule_files": [f"{case.alert}.rules"], "evaluation_interval": step, "tests": tests}
 
 
 @pytest.fixture(scope="module")
 def results(tmp_path_factory: pytest.TempPathFactory) -> list[str]:
-    """What promtool says about each case."""
+    """What promtool says about each case. It gets only that case's rule, because no rule reads another."""
     folder = tmp_path_factory.mktemp("alerts")
+    subprocess.run(["promtool", "check", "rules", RULES], check=True)
+    for name, rule in ALERTS.items():
+        (folder / f"{name}.rules").write_text(json.dumps({"groups": [{"name": name, "rules": [rule]}]}))
     for number, case in enumerate(CASES):
         (folder / f"{number}.yml").write_text(json.dumps(promtool_test(case)))
     command = ["promtool", "test", "rules", *(f"{number}.yml" for number in range(len(CASES)))]

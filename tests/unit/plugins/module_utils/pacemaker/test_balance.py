@@ -30,7 +30,10 @@ def plan(run_module: Plan, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> P
         def measure(nodes: list[str], _seconds: float) -> dict[str, load.NodeLoad]:
             return {node: load.NodeLoad(4, (busy or {}).get(node, {})) for node in nodes}
 
-        ET.ElementTree(cluster.cib).write(tmp_path / "live.xml")
+        # Each of the planner's many questions would spend half of its time on compiling the schema.
+        live = ET.Element("cib", cluster.cib.attrib | {"validate-with": "none"})
+        live.extend(cluster.cib)
+        ET.ElementTree(live).write(tmp_path / "live.xml")
         with monkeypatch.context() as patch:
             patch.setenv("CIB_file", str(tmp_path / "live.xml"))
             patch.setattr(cli, "SETTINGS", str(tmp_path))

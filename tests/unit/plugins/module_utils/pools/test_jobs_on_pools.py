@@ -7,6 +7,7 @@ from contextlib import closing
 from dataclasses import replace
 from threading import Event
 from types import SimpleNamespace
+from unittest.mock import patch
 from xml.etree import ElementTree as ET
 
 import pytest
@@ -17,6 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import N
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import put_disk
 from ansible_collections.cairn.hci.plugins.module_utils.pools import images, places, storage
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES
+from ansible_collections.cairn.hci.plugins.module_utils.pools.directory import files
 from ansible_collections.cairn.hci.plugins.module_utils.pools.directory.pool import DirectoryPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Elsewhere
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import read
@@ -39,6 +41,16 @@ KINDS = {"nas": "nfs", "fast": "local", "lun": "san"}
 SNAPSHOT = {"vm": "web1", "name": "good", "reason": "", "state": "present"}
 
 
+class QuickPool(DirectoryPool):
+    """Starts no Python for each look at a file. The tests of the pools themselves do."""
+
+    def run(self, *command, given="", **options):
+        if not given:
+            return super().run(*command, **options)
+        with patch.object(files.os, "umask", int):  # It would stay for all later tests.
+            return json.dumps(files.answer(*json.loads(given)))
+
+
 class Node:
     """Has web1, with OLD on its disk. `homes` says where it runs."""
 
@@ -48,7 +60,7 @@ class Node:
         monkeypatch.setattr(storage, "SETTINGS", folder / "pools.json")
         for name, kind in KINDS.items():
             (folder / name).mkdir()
-            monkeypatch.setitem(storage.KINDS, kind, DirectoryPool)
+            monkeypatch.setitem(storage.KINDS, kind, QuickPool)
         ceph, self.homes = Pools(vms={}), {}
         ceph.parent_of = None
         nothing = dict.fromkeys(("close", "conf_set"), lambda *_given: None)
