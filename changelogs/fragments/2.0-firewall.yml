@@ -15,6 +15,9 @@ breaking_changes:
     ``time`` for clients of the nodes' NUT and chrony, and ``ceph`` for clients of Ceph. Those of ``services_clients`` and ``ceph_keys`` need no entry if the
     storage network has no guests. libvirt only answers the nodes, so connect by ``qemu+ssh://``. site.yml names the machines that are connected and lose access.
   - >-
+    If guests share the storage network, ``network_firewall.ceph`` also needs the clients of an adopted Ceph, and the nodes of a second cluster that
+    ``mirror_sites`` doesn't list. With pools or backups on NFS, rpcbind only answers the nodes, those servers, and ``network_firewall.rpcbind``.
+  - >-
     If the server of an NFS or SAN pool, or of backups on NFS, is a VM of the same cluster, declare that VM with the server's address as ``ansible_host``, or
     with its name. Otherwise, it can't use that address.
   - If guests share the storage network, no node can be added while another one is left out of the inventory. Bring that back, or remove it, first.

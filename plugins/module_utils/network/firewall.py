@@ -85,11 +85,12 @@ def remarks(given: list[Object], ports: list[Object]) -> Iterator[str]:
     names = {one for port in given for one in port["sources"] if reserved.is_name(one)}
     for name in sorted(one for one in names if not reserved.resolve([one])):
         yield f"The firewall doesn't let {name} in, because that name can't be found; set its address as ansible_host."
-    for port in (one for one in ports if one["key"] and "tcp" in one["protocols"] and not one["routed"]):
-        peers = _peers(port)
+    watched = [(one, _peers(one)) for one in ports if one["key"] and "tcp" in one["protocols"] and not one["routed"]]
+    somebody_stays = any(len(_shut_out(port, peers)) < len(peers) for port, peers in watched if port["key"] == "admin")
+    for port, peers in watched:
         if lost := _shut_out(port, peers):
             what = f"{', '.join(lost)} could no longer connect to {port['name']}"
-            if port["key"] == "admin" and len(lost) == len(peers):
+            if port["key"] == "admin" and not somebody_stays:
                 raise ResourceError(
                     f"{what}, and nobody else is logged in; add your network to network_firewall.admin."
                 )

@@ -43,6 +43,7 @@ ON_NODES = (
     Port("drbd", "[a mirrored pool](mirrored.md)", TCP, ("11000-14999",)),
     Port("s3", "[S3](services.md), with TLS", TCP, ("443",), ANYBODY, "s3"),
     Port("nfs", "[NFS](services.md)", TCP, ("2049",), f"{NODES}, the clients of the shares"),
+    Port("rpcbind", "rpcbind, for pools and backups on NFS", TCP + UDP, ("111",), f"{NODES}, the servers", "rpcbind"),
     Port("corosync", "Corosync, encrypted", UDP, ("5405-5406",)),
     Port("lookout", "[`cairn-lookout`](../recovery/partial.md#firewalls), signed", UDP, ("5413",)),
     Port("remote", "Pacemaker's remote nodes, with TLS", TCP, ("3121",)),

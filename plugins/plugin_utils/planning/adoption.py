@@ -55,6 +55,12 @@ def adoptees(inventory: Inventory) -> list[str]:
     return [name for name, node in inventory.nodes.items() if node.facts and node.facts["ceph"].get("adopting")]
 
 
+def had_clients(inventory: Inventory) -> bool:
+    """Whether the Ceph was there before us, so that it may have clients which the inventory doesn't know."""
+    marks = _marks(inventory)
+    return any(mark["stage"] not in (*NEW, "own") for mark in marks.values()) if marks else bool(adoptees(inventory))
+
+
 def _has_osds(facts: Object) -> bool:
     """Whether a node has an OSD of its cluster, or the beginning of one."""
     fsid = _fsid(facts["ceph"])

@@ -18,7 +18,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types impor
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import notations
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import bgp
-from ansible_collections.cairn.hci.plugins.plugin_utils.planning import reserved
+from ansible_collections.cairn.hci.plugins.plugin_utils.planning import adoption, reserved
 from ansible_collections.cairn.hci.plugins.plugin_utils.services import plan as services
 from ansible_collections.cairn.hci.plugins.plugin_utils.services.clients import client_keys
 
@@ -36,7 +36,24 @@ def declared(inventory: Inventory, key: str) -> list[str] | None:
 def _ceph_clients(inventory: Inventory) -> list[str]:
     """The clients that talk to Ceph themselves. The inventory doesn't have their addresses."""
     clients = services.served(inventory, "clients").items()
-    return [name for name, one in clients if one["state"] == "present" and client_keys(name, one)]
+    return [name for name, one in clients if any(key["state"] == "present" for key in client_keys(name, one))]
+
+
+def _unknown_clients(inventory: Inventory) -> Iterator[str]:
+    """Those who need Ceph from addresses that only network_firewall.ceph can name."""
+    if clients := _ceph_clients(inventory):
+        yield f"{some(clients)} of services_clients couldn't reach Ceph; list their networks there"
+    if adoption.had_clients(inventory):
+        yield "the clients that Ceph had before its adoption couldn't reach it; list their networks there, or write []"
+    if inventory.mirror:
+        # Each node asks the other cluster before it starts a mirrored VM.
+        listed = inventory.cluster("mirror_sites")[inventory.mirror["site"]]
+        nodes = (node for node in inventory.nodes.values() if node.name not in inventory.witnesses)
+        if others := [node.name for node in nodes if str(addresses.storage_interface(node).ip) not in listed]:
+            yield (
+                f"the clusters only let in the addresses in mirror_sites, and {some(others)} couldn't start mirrored "
+                "VMs; in both inventories, list all nodes of the other cluster there"
+            )
 
 
 def _private_networks(inventory: Inventory) -> list[str]:
@@ -53,9 +70,8 @@ def check(inventory: Inventory, problems: Problems) -> None:
         attempt(problems, "", declared, inventory, key)
     if problems or _private_networks(inventory):
         return
-    if (clients := _ceph_clients(inventory)) and declared(inventory, "ceph") is None:
-        text = f"{VARIABLE}.ceph is missing, so {some(clients)} of services_clients couldn't reach Ceph; list their "
-        problems.add("", mistake(VARIABLE, f"{text}networks there."))
+    for text in _unknown_clients(inventory) if declared(inventory, "ceph") is None else ():
+        problems.add("", mistake(VARIABLE, f"{VARIABLE}.ceph is missing, so {text}."))
     there = known(inventory, "hosts")
     if inventory.absent and any("firewall" in facts.get("rules", {}) for facts in answers(inventory)):
         for name in inventory.nodes.keys() - there.keys():
@@ -75,6 +91,7 @@ def _in_use(inventory: Inventory) -> dict[str, object]:
         "etcd": not inventory.has_ceph,
         "drbd": any(can.paired for can in inventory.storage_pools.values()),
         **{name: name in daemons for name in ("s3", "nfs")},
+        "rpcbind": any(reserved.nfs_servers(inventory)),
         **dict.fromkeys(("corosync", "lookout", "remote"), cluster("ha_enabled")),
         # Without a manager, they are there for somebody else's Prometheus, which has a certificate.
         "exporters": exporters is not False and (inventory.managers or declared(inventory, "exporters") is not None),
@@ -95,7 +112,9 @@ def _vnis(inventory: Inventory, service: str) -> list[int]:
 def _peers(inventory: Inventory, name: str) -> Iterator[str]:
     """Those outside the cluster who need a service, as far as other variables name them."""
     if name == "ceph":
-        yield from inventory.mirror["monitors"] if inventory.mirror else ()
+        yield from reserved.monitor_hosts(inventory.mirror["monitors"] if inventory.mirror else [])
+    elif name == "rpcbind":
+        yield from reserved.nfs_servers(inventory)
     elif name == "nfs":
         entries = (
             one for share in services.nfs_exports(inventory).values() for one in share["nfs"] + share["nfs_read_only"]
@@ -114,7 +133,8 @@ def _closed(inventory: Inventory, port: ports.Port, members: list[str]) -> Objec
     if port.who == ports.ANYBODY and more is None:
         return None
     manager = reserved.managers(inventory) if port.key in ("admin", "exporters") else ()
-    others = port.name == "ceph" and more is None and (_ceph_clients(inventory) or inventory.cluster("ceph_keys"))
+    unnamed = port.name == "ceph" and more is None
+    others = unnamed and (inventory.mirror or inventory.cluster("ceph_keys") or any(_unknown_clients(inventory)))
     behind = inventory.osd_vms() if port.name in ("ceph", "ssh") else ()
     return {
         "name": port.name,

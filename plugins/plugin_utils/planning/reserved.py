@@ -9,7 +9,7 @@ Private to the collection.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 
 from ansible_collections.cairn.hci.plugins.module_utils.pools.san import iscsi
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
@@ -18,6 +18,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import NodePlan, ReservedPlan
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm import macs
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import vm_nics
 
 # The host in each notation of mon_host, and in the repository of backups on NFS.
@@ -48,7 +49,7 @@ def hosts_of(machine: Machine, inventory: Inventory) -> set[str]:
 def members(inventory: Inventory, nodes: Mapping[str, NodePlan]) -> set[str]:
     """The addresses of the nodes and their storage VMs, also of those that the inventory leaves out."""
     found = {str(one.ip) for name, plan in nodes.items() for one in node_interfaces(inventory.nodes[name], plan)}
-    found.update(plan["address"] for plan in nodes.values())
+    found.update(plan[key] for plan in nodes.values() for key in ("address", "cluster_ip"))
     found.update(host for vm in inventory.osd_vms() for host in hosts_of(vm, inventory))
     for away in inventory.absent.values():
         found.update([away["storage_ip"], *away["addresses"], *away["settings"]["osds"]])
@@ -60,13 +61,27 @@ def managers(inventory: Inventory) -> set[str]:
     return {host for manager in inventory.managers.values() for host in hosts_of(manager, inventory)}
 
 
+def monitor_hosts(monitors: Iterable[str]) -> Iterator[str]:
+    """The addresses or names in the entries of a mon_host."""
+    for one in monitors:
+        if ip.address(one):
+            yield one
+        elif found := _MONITOR.match(one):
+            yield found[1] or found[2]
+
+
+def nfs_servers(inventory: Inventory) -> Iterator[str]:
+    """The addresses or names of the servers whose shares the nodes mount."""
+    yield from filter(None, (pool.get("server") for node in inventory.nodes.values() for pool in node.pools.values()))
+    yield from _SHARE.findall(inventory.cluster("backup_repository") or "")
+
+
 def storage_servers(inventory: Inventory, external: Object | None) -> Iterator[str]:
     """The addresses or names of the servers that have the disks, or get the backups without TLS or SSH."""
     for pool in (pool for node in inventory.nodes.values() for pool in node.pools.values()):
-        yield from filter(None, [pool.get("server")])
         yield from (portal.host for portal in iscsi.portals(pool.get("iscsi")))
-    yield from (found[1] or found[2] for one in (external or {}).get("monitors", []) if (found := _MONITOR.match(one)))
-    yield from _SHARE.findall(inventory.cluster("backup_repository") or "")
+    yield from monitor_hosts((external or {}).get("monitors", []))
+    yield from nfs_servers(inventory)
 
 
 def plan(inventory: Inventory, nodes: Mapping[str, NodePlan], external: Object | None) -> ReservedPlan:
@@ -79,14 +94,20 @@ def plan(inventory: Inventory, nodes: Mapping[str, NodePlan], external: Object |
     return {
         "hosts": sorted({*members(inventory, nodes), *managers(inventory), *servers, *others}),
         "networks": sorted({str(one.network) for one in interfaces}),
-        "own_macs": sorted(nic["mac"] for vm in own for nic in vm_nics(vm, inventory.once(VmNetworks))),
+        "own_macs": sorted(_macs(own, inventory)),
     }
+
+
+def _macs(vms: list[Machine], inventory: Inventory) -> set[str]:
+    """The MAC addresses that some VMs get, and those that they have: a VM that was renamed or imported keeps them."""
+    names = {vm.name for vm in vms}
+    held = {mac for mac, holders in macs.holders(inventory).items() if holders <= names}
+    return held | {nic["mac"] for vm in vms for nic in vm_nics(vm, inventory.once(VmNetworks))}
 
 
 def _is_own(vm: Machine, inventory: Inventory, servers: set[str]) -> bool:
     """Whether a VM is one of the cluster's own machines: the manager, a storage VM, or the server of a pool."""
     if vm.name in inventory.managers or vm.name in inventory.storage_vms:
         return True
-    return any(
-        server in hosts_of(vm, inventory) or f"{server}.".startswith(f"{vm.name}.") for server in sorted(servers)
-    )
+    named = any(f"{one}.".startswith(f"{vm.name}.") and not ip.address(one) for one in servers)
+    return named or bool(servers and servers & hosts_of(vm, inventory))

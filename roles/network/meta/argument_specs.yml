@@ -206,8 +206,8 @@ argument_specs:
             type: list
             elements: str
             description:
-              The clients of Ceph outside the cluster. If the storage network has no guests, the default is all that is routed into it, as long as
-              C(services_clients) or C(ceph_keys) has a key.
+              The clients of Ceph outside the cluster, and the nodes of a second cluster. If the storage network has no guests, the default is all that is
+              routed into it, as long as C(services_clients) or C(ceph_keys) has a key, there is a second cluster, or Ceph was adopted.
           dns:
             type: list
             elements: str
@@ -220,6 +220,10 @@ argument_specs:
             type: list
             elements: str
             description: The only networks from which other clusters can send VMs. By default, anybody with a ticket can.
+          rpcbind:
+            type: list
+            elements: str
+            description: Other machines that use NFS 3 with the nodes, if these have pools or backups on NFS.
           s3:
             type: list
             elements: str

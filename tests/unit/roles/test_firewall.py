@@ -318,3 +318,19 @@ def test_those_who_are_connected_are_named_and_the_last_administrator_stays(node
                 list(firewall.remarks([port], [port]))
         else:
             assert [text[: len("".join(said))] for text in firewall.remarks([port], [port])] == said
+
+
+def test_a_stranger_at_the_console_does_not_keep_it_open(node):
+    ports = [
+        service(name, "tcp", port, "10.0.0.200", key="admin") for name, port in (("ssh", "22"), ("console", "443"))
+    ]
+    with (
+        socket.create_server((NODE, 22)),
+        socket.create_server((NODE, 443)),
+        opened("outside", node, socket.SOCK_STREAM) as administrator,
+        opened("guest", node, socket.SOCK_STREAM) as stranger,
+    ):
+        administrator.connect((NODE, 22))
+        stranger.connect((NODE, 443))
+        (said,) = firewall.remarks(ports, ports)
+    assert said.startswith("10.0.0.101 could no longer connect to console; if that")

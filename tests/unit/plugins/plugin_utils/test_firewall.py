@@ -149,3 +149,59 @@ def test_the_servers_of_pools_and_of_an_external_ceph(world):
         *("nas1", "198.51.100.5", "2001:db8::5"),
         *("10.1.0.1", "10.1.0.2", "fd00::3", "mon4"),
     }
+
+
+@pytest.mark.parametrize("client", [{"type": "s3"}, {"type": "xcpng", "quota": "1GiB", "hosts": ["192.0.2.5"]}])
+def test_clients_of_s3_and_nfs_need_no_way_to_ceph(single, client):
+    """xcp.yml writes such an inventory."""
+    single.available()
+    single.nodes |= {"services_clients": {"other": client}, "services_address": "192.0.2.20"}
+    assert closed(single)["ceph"]["sources"] == NODES
+
+
+def mirror(world, own):
+    peer = ["10.2.0.1", "v2:10.2.0.2:3300", "fd02::3"]
+    world.nodes |= {"mirror_sites": {"east": own, "west": peer}, "mirror_secret": "a secret of both clusters"}
+
+
+def test_all_nodes_of_the_second_cluster_are_routed_in(world):
+    mirror(world, ["10.10.0.1"])
+    found = closed(world)["ceph"]
+    assert found["routed"]
+    assert {"10.2.0.1", "10.2.0.2", "fd02::3"} <= set(found["sources"])
+
+
+def test_beside_guests_those_without_a_monitor_must_be_declared(single):
+    mirror(single, NODES)
+    assert not closed(single)["ceph"]["routed"]
+    single.add_node("node4")
+    assert "node4 couldn't start mirrored VMs; in both inventories" in single.errors()[0]
+    single.nodes["network_firewall"] = {"ceph": ["10.2.0.4"]}
+    assert "10.2.0.4/32" in closed(single)["ceph"]["sources"]
+
+
+@pytest.mark.parametrize(("stage", "clients"), [("adopted", True), ("own", False)])
+def test_an_adopted_ceph_keeps_its_clients(world, stage, clients):
+    for facts in world.facts.values():
+        facts["ceph"]["adoption"] = {"stage": stage, "fsid": "5a0c9d52-0000-4000-8000-000000000001"}
+    assert closed(world)["ceph"]["routed"] == clients
+    del world.nodes["network_storage"]
+    assert ["before its adoption couldn't reach it" in one for one in world.judge()[0]] == [True] * clients
+
+
+def test_rpcbind_is_closed_where_we_bring_it(single):
+    assert "rpcbind" not in closed(single)
+    single.nodes |= {"backup_repository": "nfs:198.51.100.5:/backups", "backup_password": "a long password"}
+    assert closed(single)["rpcbind"]["sources"] == [*NODES, "198.51.100.5"]
+
+
+def test_a_manager_that_was_renamed_or_imported_has_its_old_mac_address(managed):
+    managed.facts["node1"]["vm_macs"] = {"web1": ["00:50:56:00:00:01"], "db1": ["00:50:56:00:00:02"]}
+    assert managed.plan()["protection"]["reserved"]["own_macs"] == ["00:50:56:00:00:01", derive_mac("web1", "lan")]
+
+
+def test_a_name_like_the_beginning_of_an_address_makes_no_vm_a_server(single):
+    single.groups["vms"].append("198.51")
+    single.hosts["198.51"] = {"ansible_host": "192.0.2.103", "vm_disks": [{"size": "20GiB"}]}
+    single.nodes |= {"backup_repository": "nfs:198.51.100.5:/backups", "backup_password": "a long password"}
+    assert single.plan()["protection"]["reserved"]["own_macs"] == []
