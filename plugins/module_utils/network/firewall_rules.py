@@ -131,10 +131,10 @@ def _from_guests(networks: list[Network]) -> str:
 
     They read the frame as it was sent, because kernels differ in what they take for the packet behind two tags.
     """
-    others = " ".join(f'iifname != "{name}*"' for name in TAP_NAMES)
+    # A real network card has no kind, so even `iifkind != "tun"` would not match it.
+    taps = [*(f'iifname "{name}*"' for name in TAP_NAMES), 'meta iifkind "tun"']
+    first = ["type filter hook prerouting priority -2;", *(f"{tap} goto from_guests" for tap in taps)]
     rules = [
-        "type filter hook prerouting priority -2;",
-        f'{others} meta iifkind != "tun" accept',
         f"iifgroup {OWN_TAPS} accept",
         "ether saddr @macs drop",
         *(rule for at in STARTS for rule in _claims(at)),
@@ -143,7 +143,7 @@ def _from_guests(networks: list[Network]) -> str:
     kinds = {"macs": "type ether_addr", "addresses4": "typeof @ll,208,32", "addresses6": "typeof @ll,176,128"}
     sets = "".join(f"  set {name} {{ {kind}; }}\n" for name, kind in kinds.items())
     chains = "".join(_sources(version, at, networks) for version in HEADERS for at in STARTS)
-    return sets + _chain("from_guests", rules) + chains
+    return sets + _chain("prerouting", first) + _chain("from_guests", rules) + chains
 
 
 def elements(addresses: Collection[str], macs: Collection[str]) -> str:

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import addresses, ports
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, answers, attempt, known
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import FirewallPlan, NodePlan
@@ -30,6 +30,8 @@ TUNNELS = ("overlays", "evpn", "geneve")
 def declared(inventory: Inventory, key: str) -> list[str] | None:
     """The networks that network_firewall has for a key; None if it isn't set."""
     given = (inventory.cluster(VARIABLE) or {}).get(key)
+    if zoned := [text for text in given or () if "%" in text]:
+        raise ResourceError(mistake(VARIABLE, f"{VARIABLE}.{key}: {zoned[0]!r} names an interface; remove that part."))
     return given and [str(net) for text in given for net in notations.networks(text, f"{VARIABLE}.{key}")]
 
 

@@ -334,3 +334,17 @@ def test_a_stranger_at_the_console_does_not_keep_it_open(node):
         stranger.connect((NODE, 443))
         (said,) = firewall.remarks(ports, ports)
     assert said.startswith("10.0.0.101 could no longer connect to console; if that")
+
+
+def test_a_real_network_card_leads_to_no_guest(node):
+    """Unlike a veth, it has no kind, and then no comparison of its kind holds. Here, only `lo` is like that."""
+    rules = firewall_rules.text([], []).partition("hook prerouting priority -2;")[2].partition("}")[0]
+    hooked = f"chain input {{ type filter hook input priority 0;\n{rules}\n}}"
+    run("nft", "-f", "-", stdin=f"table inet card {{\nchain from_guests {{ drop; }}\n{hooked}\n}}")
+    try:
+        with opened("node", node, socket.SOCK_DGRAM) as both:
+            both.bind(("127.0.0.1", 7))
+            both.sendto(b"passed", ("127.0.0.1", 7))
+            assert both.recv(99) == b"passed"
+    finally:
+        run("nft", "delete table inet card")

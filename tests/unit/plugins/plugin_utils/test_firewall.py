@@ -92,6 +92,7 @@ def test_a_variable_narrows_ssh_and_the_console_but_never_for_the_cluster_itself
     [
         ({"admin": ["192.0.2.300"]}, "network_firewall.admin"),
         ({"ssh": []}, "ssh"),
+        ({"admin": ["fe80::%eno1/64"]}, "names an interface"),
         ({"ceph": ["lan"]}, "network_firewall.ceph"),
     ],
 )
