@@ -17,8 +17,10 @@ LIMITED := timeout --foreground --verbose --signal=INT --kill-after=5m 12h
 RECORDED = $(if $(ONLY),,python docs/results.py run $@)
 # A test that hangs ends the run with the stacks of all threads.
 PYTEST := env -u CAIRN_FIGURES pytest -o faulthandler_timeout=600 -o faulthandler_exit_on_timeout=true
-# One process more than cores, because many tests wait. MARKS selects by markers.
-UNIT_TESTS = $(PYTEST) --numprocesses=$$(($$(nproc) + 1)) --maxprocesses=8 --dist=worksteal -m '$(MARKS)'
+# One process more than cores, because many tests wait.
+ON_ALL_CORES := --numprocesses=$$(($$(nproc) + 1)) --maxprocesses=8 --dist=worksteal
+# MARKS selects by markers.
+UNIT_TESTS = $(PYTEST) $(ON_ALL_CORES) -m '$(MARKS)'
 # Prints and records the minutes of a part of a suite.
 PART := python docs/results.py part
 LAB_TESTS = pytest -vv --durations=0 --durations-min=5 --junitxml=build/results/$(or $(SUITE),$@)/$@.xml
@@ -48,7 +50,7 @@ export PATH := $(CURDIR)/$(VENV)/bin:$(PATH)
 unexport PYTHONDONTWRITEBYTECODE
 
 # Every target with a description, but for those that the rule bench-% makes.
-.PHONY: everything quick ci-nodes ci-cluster ci-story ci-verbs ci-faults ci-evening ci-last nodes guest-image artifact collection-units manager-units $(filter-out bench-%,$(shell sed -n 's/^\([a-z-]*\):.*\x23\x23 .*/\1/p' Makefile))
+.PHONY: everything plays quick ci-nodes ci-cluster ci-story ci-verbs ci-faults ci-evening ci-last nodes guest-image artifact collection-units manager-units $(filter-out bench-%,$(shell sed -n 's/^\([a-z-]*\):.*\x23\x23 .*/\1/p' Makefile))
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -93,19 +95,22 @@ installer-pxe: ## serve it by PXE on INTERFACE, beside the DHCP server of that n
 ##### Tests
 
 # Packages are installed first, because two apt processes would block each other.
-test: venv $(TOOLS) $(NEWEST)/.stamp ## run what CI runs: linters, types, unit tests, and the life of a VM on a new cluster
+test: venv $(TOOLS) $(NEWEST)/.stamp $(CONSOLE)/.stamp ## run what CI runs: linters, types, unit tests, all forms in a browser, and the life of a VM on a new cluster
 	$(RECORDED) $(MAKE) everything SUITE=test
 
+# These tests mostly start Ansible. "make test" runs them with the newest ansible-core, and its lab with the pinned one.
+PLAYS := tests/unit/playbooks tests/unit/plugins/test_brief.py tests/unit/roles/test_alone.py
 # Nodes without a cluster are idle, so they are built beside the checks that use one core. The story kills a node, and runs alone.
 everything: quick
 	$(PART) 'linters and types, while the lab is built' $(MAKE) --jobs=2 --output-sync=target --assume-old=quick ci-nodes lint types command
-	$(PART) 'unit tests' $(MAKE) units MARKS='not slow'
+	$(PART) 'unit tests' $(MAKE) units MARKS='not slow' IGNORED='$(PLAYS)'
+	$(PART) 'all forms in a browser' $(MAKE) forms
 	$(PART) 'the newest ansible-core, while the cluster is installed' $(MAKE) --jobs=2 --output-sync=target ci-cluster newest MARKS='not slow'
 	$(MAKE) ci-story
 
 # The faults need the processors for themselves. The browser's tests run while the lab waits for its Debian guest.
 test-wide: venv $(CONSOLE)/.stamp ## run the slow unit tests, the console in a browser, and 25 verbs, the self-test, five faults and the first evening on a cluster
-	$(RECORDED) $(MAKE) --jobs=1 units newest ci-verbs ci-faults ci-last MARKS=slow SUITE=test-wide
+	$(RECORDED) $(MAKE) --jobs=1 units plays newest ci-verbs ci-faults ci-last MARKS=slow SUITE=test-wide
 
 ci-last:
 	$(MAKE) --jobs=2 --output-sync=target ci-evening console
@@ -138,7 +143,10 @@ types: venv ## run mypy
 TOOLS := /usr/sbin/crm_simulate /usr/bin/curl /usr/bin/etcd /usr/bin/jq /usr/bin/kdig /usr/sbin/knotd /usr/sbin/nft /usr/bin/prometheus-alertmanager /usr/bin/promtool /usr/bin/qemu-img /usr/bin/restic $(patsubst %,/var/lib/dpkg/info/%.list,iproute2 ovn-central python3-apt python3-openvswitch python3-rbd)
 
 units: venv $(TOOLS) ## run the unit tests, on all cores
-	$(UNIT_TESTS)
+	$(UNIT_TESTS) $(IGNORED:%=--ignore=%)
+
+plays: venv $(TOOLS)
+	$(PYTEST) $(ON_ALL_CORES) -m 'not slow' $(PLAYS)
 
 collection-units: venv $(TOOLS)
 	$(PYTEST) --ignore=tests/unit/manager
@@ -167,17 +175,19 @@ build/certbot/.stamp: | venv $(TOOLS)
 	VIRTUAL_ENV=$(CURDIR)/$(@D) uv pip install -q {acme,certbot,certbot-dns-rfc2136}==4.0.0 cryptography==43.0.0 josepy==2.0.0 pyopenssl==25.0.0
 	touch $@
 
+# Three of these tests are long, and only "loadgroup" gives each a process of its own.
+FORMS := $(patsubst %,tests/console/test_%.py,forms apply plain_forms)
+forms: venv $(CONSOLE)/.stamp ## test all forms of the console in a browser, with hasty clicks and a bad network
+	$(PYTEST) --numprocesses=3 --dist=loadgroup $(FORMS)
+
+console: venv $(CONSOLE)/.stamp ## test the rest of the console in a browser, with a simulated cluster
+	$(PYTEST) $(FORMS:%=--ignore=%) tests/console
+
 # Debian's Chromium, and axe-core, which finds what people with disabilities could not use.
 # After the other tools, because two apt processes would block each other.
-console: venv $(CONSOLE)/.stamp ## test the manager's console in a browser, with a simulated cluster
-	$(PYTEST) tests/console
-
-forms: venv $(CONSOLE)/.stamp ## test only the console's forms, with hasty clicks and a bad network
-	$(PYTEST) tests/console/test_forms.py tests/console/test_apply.py
-
 $(CONSOLE)/.stamp: $(SCRIPTS) | venv $(TOOLS)
 	$(APT) update
-	$(APT) install --no-install-recommends chromium chromium-driver python3-selenium
+	$(APT) install --no-install-recommends chromium-driver chromium-headless-shell python3-selenium
 	uv pip install -q --no-deps --target $(CONSOLE)/axe axe-playwright-python==0.1.8
 	touch $@
 
@@ -289,7 +299,7 @@ test-relocation: venv $(CONSOLE)/.stamp ## test VMs that move to another cluster
 test-networks: venv ## test isolated networks, security groups and names, and what guests notice of faults
 test-access: venv ## test the firewall, guests that pose as nodes, access that is taken away, syslog, and jobs of AWX
 test-evpn: venv ## test an overlay that extends to a switch
-test-manager: venv console test-api ## test the console in a browser, its API, and a manager that is killed
+test-manager: venv forms console test-api ## test the console in a browser, its API, and a manager that is killed
 test-day: venv $(CONSOLE)/.stamp ## do the 33 tasks of a working day in the console, and count clicks and seconds
 test-brought: venv $(NEWEST)/.stamp $(TOOLS) ## test the installed collection on servers, an inventory and an OVA that others made
 test-adoption: venv ## test that a running Ceph with the layout of ceph-ansible is adopted

@@ -6,6 +6,7 @@ minutes:
   command: 1
   console: 5
   execution-environment: 10
+  forms: 3
   galaxy: 2
   last-release: 15
   lint: 5
@@ -97,13 +98,13 @@ minutes:
 
 # A target that another one includes doesn't run twice.
 includes:
-  test-manager: [console, test-api]
+  test-manager: [console, forms, test-api]
   test-release: [last-release]
   test-vmware: [vcenter]
   test-wide: [console, test-evening]
 
 # "make test" has these. They only run if nothing but them and the cheap ones is selected, because they are then the only proof.
-left_to_test: [lint, types, units]
+left_to_test: [forms, lint, types, units]
 cheap: [site]
 
 unknown: [test-wide]
@@ -149,7 +150,7 @@ first:
     paths: [.ci, Makefile, pyproject.toml, tests/lab/story, tests/quick_ansible.py, inventories/lab, collections, .config, "molecule/*.yml"]
   - {what: the tools and Ansible's settings, run: [test-wide], paths: ["requirements{.txt,-dev.*}", ansible.cfg]}
   - {what: the releases, run: [last-release], paths: [tests/releases.yml, tests/unit/last_release.py]}
-  - {what: the simulated cluster, run: [console], paths: [tests/console, tests/unit/manager/demo]}
+  - {what: the simulated cluster, run: [console, forms], paths: [tests/console, tests/unit/manager/demo]}
   - {what: the examples of modules, run: [units], paths: [tests/examples]}
   - {what: the installed command, run: [command], paths: [tests/command]}
   - {what: the simulated vCenter, run: [vcenter], paths: [tests/vcenter]}

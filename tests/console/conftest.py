@@ -13,13 +13,15 @@ from pathlib import Path
 
 import pytest
 from cairn.server.app import create_app
+from cairn.server.settings import Settings
 from selenium.webdriver import Chrome
 
 from tests.unit.manager.demo.manager import for_browser
 from tests.unit.manager.demo.served import serve
+from tests.unit.manager.shortcuts import RememberingReader, share_routes
 
 from .desk import Desk
-from .hasty import SHORT_PAUSES, Hasty
+from .hasty import PAUSES, Hasty
 from .network import Network
 from .steps import Console, start_browser
 
@@ -95,10 +97,9 @@ def tabs(browser):
     first = browser.current_window_handle
     for _tab in range(2):
         browser.switch_to.new_window("window")
-        browser.execute_cdp_cmd("Network.enable", {})
-        browser.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": SHORT_PAUSES})
+        browser.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": PAUSES})
         browser.set_script_timeout(PATIENCE_SECONDS)
-        browser.set_window_size(1280, 1200)
+        browser.set_window_size(1280, 800)
     found = [handle for handle in browser.window_handles if handle != first]
     yield found
     for handle in found:
@@ -108,10 +109,22 @@ def tabs(browser):
     browser.get_log("browser")
 
 
+@pytest.fixture(scope="session")
+def reader(tmp_path_factory):
+    """One process reads the inventories of all managers, and these share their routes."""
+    home = tmp_path_factory.mktemp("reader")
+    (home / "inventory").mkdir()
+    found = RememberingReader(Settings(home=home, collections=ROOT / "collections"))
+    with pytest.MonkeyPatch.context() as monkeypatch:
+        share_routes(monkeypatch)
+        yield found
+    found.close()
+
+
 @pytest.fixture
-def desk(browser, tabs, tmp_path, monkeypatch):
+def desk(browser, tabs, reader, tmp_path, monkeypatch):
     monkeypatch.setattr("cairn.server.guests.housekeeper.LOOK", 3600)  # Only the browser changes anything.
-    parts = for_browser(tmp_path, step_seconds=0)
+    parts = for_browser(tmp_path, reader, step_seconds=0)
     network = Network(create_app(parts.settings, parts))
     browser.switch_to.window(tabs[0])
     with serve(parts, network, tls=False) as served:
@@ -119,5 +132,4 @@ def desk(browser, tabs, tmp_path, monkeypatch):
         for tab in tabs:  # The server would wait for their streams.
             browser.switch_to.window(tab)
             browser.get("about:blank")
-    parts.inventory.reader.close()
     assert not [line["message"] for line in browser.get_log("browser") if "Uncaught" in line["message"]]

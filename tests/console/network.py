@@ -23,6 +23,7 @@ class Sent:
     predicts: bool
     answer: bytes = b""
     status: int = 0  # until the answer is complete
+    leads_to: str = ""
 
 
 class Network:
@@ -56,6 +57,8 @@ class Network:
 
         async def note(message: Message) -> None:
             statuses.append(message.get("status"))
+            headers = Headers(raw=message.get("headers", []))
+            sent.leads_to += headers.get("location") or headers.get("hx-redirect", "")
             sent.answer += message.get("body", b"")
             await send(message)
 

@@ -16,8 +16,10 @@ from selenium.webdriver.remote.webdriver import WebDriver
 from selenium.webdriver.remote.webelement import WebElement
 from selenium.webdriver.support.ui import Select
 
+# Chromium without its tabs, menus and settings, which would take as much of the processor as the pages do.
+BROWSER = "/usr/bin/chromium-headless-shell"
 FLAGS = [
-    "--headless=new",
+    "--disable-dev-shm-usage",  # A container has only 64 MiB there.
     "--disable-gpu",
     "--disable-background-networking",
     "--disable-component-update",
@@ -29,6 +31,7 @@ FLAGS = [
 def start_browser(*more: str) -> Chrome:
     """Start Debian's Chromium."""
     options = ChromeOptions()
+    options.binary_location = BROWSER
     for flag in (*FLAGS, *more, *(["--no-sandbox"] if os.geteuid() == 0 else [])):
         options.add_argument(flag)
     options.set_capability("goog:loggingPrefs", {"browser": "ALL"})

@@ -18,7 +18,7 @@ def click_twice(desk: Desk, correct) -> None:
     with desk.network_is("slow"):
         correct()
         desk.apply()
-        desk.user.await_trouble(CHANGED)
+        assert CHANGED in desk.user.await_trouble()
     assert desk.done() == before
     desk.user.await_prediction()
     assert desk.apply().status < 400

@@ -1,33 +1,50 @@
 """Every form in a browser: what is applied is what the fields said, or nothing; and what was typed stays.
 
-The forms are found by following links, so a new one is tested without a line here.
+The forms are found by following links, so a new one is tested without a line here. One that can't be filled in fails.
 """
 
 from __future__ import annotations
 
 import inspect
 import re
-from contextlib import nullcontext, suppress
-from itertools import count
+from contextlib import nullcontext
 from urllib.parse import unquote
 
 import httpx
 import pytest
-from cairn.errors import Refused
 from cairn.models import Edit, NetworkEdit, NetworkKind
 
 from tests.unit.manager.demo.manager import NEWCOMER
 from tests.unit.plugins.module_utils.image.appliances import drive, envelope, ova, raw, system
 
+from .answers import REFUSED, look_up
 from .desk import APPLY, Desk
+from .filling import OBJECTION, VMS, Filling
 from .hasty import Hasty
 from .walk import ROUTES, Found, find_forms, route_of
 
 SILENT = "did not answer"
+AT_REST = "body:not(:has(.drawer[inert], main [inert], .htmx-settling))"
 # These need an OpenID provider, a phone, or a second cluster; see test_clusters.py and tests/unit/manager/api.
 ELSEWHERE = {"/login/code", "/me/factor/confirm", "/me/factor/remove", "/moves"}
-MOST_GUESSES = 8
-NUMBERS = count(1)
+ON_THE_WAY = {"/login", "/changes/{identity}/apply"}
+OF_TENANTS = {"/new", "/vms/{name}/remove", "/do/{name}"}
+# Into how many tests each user's forms are divided, so that several cores can work on them.
+SHARES = {"ops1": 2, "shop1": 1}
+OF_GROUPS = {
+    "nodes": {
+        "ceph_pools": {"vms": {}, "unused": {}},
+        "preflight_quotas": {"shop": {"vms": 99}},
+        "network_routers": {"main": {"uplink": "lan", "address": "192.0.2.250/24"}},
+        "network_isolated": {"inner": {"cidr": "10.1.0.0/24", "router": "main"}},
+    },
+    "manager": {"monitoring_slack": ["https://hooks.example.com/ops"]},
+    "vms": {"vm_flavours": {"small": {"vcpus": 2, "memory": "2GiB"}}},
+}
+OF_VMS = {
+    "erp1": {"vm_start_after": None, "vm_firmware": "uefi"},  # for vm_node, and for Secure Boot
+    "files1": {"vm_nics": [{"network": "lan"}, {"network": "inner", "address": "10.1.0.10"}]},
+}
 
 
 def furnish(desk: Desk, vm: str, tmp_path) -> None:
@@ -40,70 +57,57 @@ def furnish(desk: Desk, vm: str, tmp_path) -> None:
     desk.cairn.apply(desk.cairn.propose(*edits).id)
     group = NetworkEdit(kind=NetworkKind.SECURITY_GROUP, name="unused", new=True)
     desk.cairn.apply(desk.cairn.propose_network(group).id)
-    of_nodes = {"ceph_pools": {"vms": {}, "unused": {}}, "preflight_quotas": {"shop": {"vms": 99}}}
-    of_manager = {"monitoring_slack": ["https://hooks.example.com/ops"]}
-    for name, settings in (("nodes", of_nodes), ("manager", of_manager)):
-        desk.cairn.apply(desk.cairn.propose(Edit(host=name, whole_group=True, settings=settings)).id)
+    for name, settings in (OF_GROUPS | OF_VMS).items():
+        desk.cairn.apply(desk.cairn.propose(Edit(host=name, whole_group=name in OF_GROUPS, settings=settings)).id)
     (tmp_path / "rescue.iso").write_bytes((bytes(32769) + b"CD001").ljust(1 << 20, b"\0"))
     desk.cairn.upload(tmp_path / "rescue.iso")
     desk.cairn.upload(ova(tmp_path / "box.ova", {"box.ovf": envelope(system(drive("a"))), "a.img": raw()}))
     desk.parts.newcomers.accept(NEWCOMER, desk.parts.newcomers.get(NEWCOMER).host_key, desk.parts.users.named("ops1"))
 
 
-def make_applicable(user: Hasty, form: Found) -> bool:
-    """Open a form, and guess until it can be applied: at the fields that it objects to, else at the next one."""
-    user.open_form(form)
-    if user.has("#fields[hx-trigger^=load]"):
+def make_applicable(user: Hasty, form: Found) -> Filling:
+    """Open a form, and fill it in until it can be applied."""
+    filling = Filling(user, form)
+    if filling.enter_answers() or user.has("#fields[hx-trigger^=load]"):
         user.await_prediction()
-    word, first = f"new{next(NUMBERS)}", user.values(form.action)
-    tried: set[tuple[str, str]] = set()
-    while len(tried) < MOST_GUESSES and not user.has(APPLY):
-        fields = sorted(user.fields(form.action), key=lambda field: (not field.wrong, bool(field.value)))
-        # If no guess helps, a field gets back what it had.
-        tries = [(one, value) for one in fields for value in (*one.guesses(word), first.get(one.name, ""))]
-        tries = [(one, value) for one, value in tries if value != one.value and (one.name, value) not in tried]
-        if not tries:
-            break
-        tried.add((tries[0][0].name, tries[0][1]))
-        user.enter(*tries[0])
+    while not user.has(APPLY):
+        filling.correct()
         user.await_prediction()
-    return user.has(APPLY)
+    return filling
 
 
-def click_too_early(desk: Desk, form: Found, *, fails: bool) -> None:
+def click_too_early(desk: Desk, filling: Filling, *, fails: bool) -> None:
     """Change the last field and click while its prediction is slow, or has failed. Then take the change back."""
-    user, field = desk.user, desk.user.fields(form.action)[-1]
-    if not field.guesses():
+    user, action = desk.user, filling.form.action
+    field = next((one for one in reversed(filling.fields()) if one.guesses("other")), None)
+    if not field:
         return
     with desk.network_is("slow"):
         with desk.network_is("broken") if fails else nullcontext():
-            user.enter(field, field.guesses()[0])
-            typed = user.values(form.action)
+            user.enter(field, field.guesses("other")[0])
+            typed = user.values(action)
             if fails:
-                user.await_trouble(f"{SILENT}.*502")
+                assert re.search(f"{SILENT}.*502", user.await_trouble())
         assert desk.apply().status >= 400
-        user.await_trouble(".")
-        assert user.values(form.action) == typed
+        user.await_trouble()
+        assert user.values(action) == typed
         user.enter(field, field.value)
     user.await_prediction()
 
 
-def try_predicting(desk: Desk, form: Found, *, fails: bool) -> bool:
-    """Go through a form that shows a prediction. Return whether it could be applied."""
+def try_predicting(desk: Desk, form: Found, *, fails: bool) -> None:
+    """Go through a form that shows a prediction."""
     user, before = desk.user, desk.done()
-    if not make_applicable(user, form):
-        assert desk.done() == before
-        return False
+    filling = make_applicable(user, form)
     wanted = user.values(form.action)
-    if user.fields(form.action):
-        click_too_early(desk, form, fails=fails)
+    click_too_early(desk, filling, fails=fails)
     prediction = next(one for one in reversed(desk.network.sent) if one.predicts and one.path == unquote(form.action))
     if fails:
         with desk.second_tab():
             make_applicable(user, form)
         with desk.offline():
             user.wait(lambda: user.one(APPLY).click() is None, "the button")
-            user.await_trouble(SILENT)
+            assert SILENT in user.await_trouble()
     assert (desk.done(), user.values(form.action)) == (before, wanted)
     applied = desk.apply()
     assert applied.status < 400, applied.answer
@@ -112,62 +116,82 @@ def try_predicting(desk: Desk, form: Found, *, fails: bool) -> bool:
     user.wait(lambda: user.has(".drawer .progress"), "the run")
     if change := re.search(r'id="proposal"[^>]* value="(\w+)"', prediction.answer.decode()):
         assert desk.parts.inventory.head() == desk.parts.changes.get(change[1]).commit
-        with suppress(Refused):  # The next form may need what this one has taken away.
-            desk.cairn.apply(desk.cairn.revert(change[1]).id)
-    return True
+
+
+def try_refused(desk: Desk, form: Found) -> None:
+    """Go through a form that has nothing to apply on this cluster."""
+    user, before = desk.user, desk.done()
+    filling = Filling(user, form)
+    if not filling.enter_answers():
+        filling.guess()
+    user.await_prediction()
+    assert look_up(REFUSED, form.action) in user.text("#outcome")
+    assert (user.has(APPLY), desk.done()) == (False, before)
+
+
+def meet_a_proxy(desk: Desk, action: str) -> None:
+    """Send a form to a proxy that answers with an error. What was typed stays."""
+    user = desk.user
+    typed = user.values(action)
+    with desk.network_is("broken"):
+        user.button(action).click()
+        assert re.search(f"{SILENT}.*502", user.await_trouble())
+    user.await_element(AT_REST)
+    assert user.values(action) == typed
 
 
 def try_direct(desk: Desk, form: Found, *, fails: bool) -> None:
-    """Go through a form that acts at once."""
-    user = desk.user
-    user.open_form(form)
-    for field in user.fields(form.action):
-        if not field.value and not field.choices and (guesses := field.guesses()):
-            user.enter(field, guesses[0])
-    typed = user.values(form.action)
+    """Go through a form that acts at once, and correct it until it is accepted."""
+    user, before = desk.user, desk.done()
+    filling = Filling(user, form)
+    if not filling.enter_answers():
+        filling.guess()
     if fails:
-        with desk.network_is("broken"):
-            user.button(form.action).click()
-            user.wait(lambda: user.has(".trouble:not([hidden])") or not user.has("main"), "an error")
-        if not user.has("main"):  # It is the proxy's page.
-            user.browser.back()
-            for field in (one for one in user.fields(form.action) if one.secret):
-                user.enter(field, typed[field.name])
-        user.wait(lambda: user.values(form.action) == typed, "what was typed")
-    before = len(desk.network.sent)
-    user.button(form.action).click()
-    user.wait(lambda: any(one.status for one in desk.network.sent[before:]), "the answer")
-    user.wait(lambda: not user.has(".drawer[inert], main > [inert]"), "the next page")
-    assert typed.items() <= desk.network.sent[before].fields.items()
-    assert desk.network.sent[before].status < 500
+        meet_a_proxy(desk, form.action)
+    while True:
+        typed, sent = user.values(form.action), desk.click(lambda: user.button(form.action), predicts=True)
+        user.wait(lambda: user.has(AT_REST), "the next page")
+        assert typed.items() <= sent.fields.items()
+        assert sent.status < 500
+        if sent.leads_to or not user.has(OBJECTION):
+            break
+        assert desk.done() == before
+        filling.correct()
+    if form.action.startswith("/do/"):
+        run = desk.parts.runs.get(sent.leads_to.rpartition("/")[2])
+        asked = {one.name for one in desk.parts.catalogue.verb(run.verb).questions if one.type != "secret"}
+        said = {name: value for name, value in typed.items() if name in asked}
+        assert run.answers == desk.parts.catalogue.answers(run.verb, said)
 
 
-@pytest.mark.parametrize(("name", "vm"), [("ops1", "erp1"), ("shop1", "web1")], ids=["administrator", "tenant"])
-def test_every_form(desk: Desk, tmp_path, name: str, vm: str) -> None:
-    """Each is sent too early while its prediction is slow. The first of each route also meets all other faults."""
-    furnish(desk, vm, tmp_path)
-    desk.user.log_in(name, "cairn")
-    others = {one.name for one in desk.parts.cluster.now.vms} - {vm} | {"node2", "node3", "ops1", "audit1", "shop1"}
+def forms_of(desk: Desk, name: str) -> list[Found]:
+    """Return the forms that somebody finds."""
+    others = {one.name for one in desk.parts.cluster.now.vms} - {VMS[name]} | {"node2", "node3", *VMS, "audit1"}
     token = desk.parts.users.start(desk.parts.users.person(name), "test")
     with httpx.Client(base_url=desk.user.url, headers={"Authorization": f"Bearer {token}"}, timeout=120) as client:
         forms = find_forms(client, ["/", *([f"/newcomers/{NEWCOMER}/node"] if name == "ops1" else [])], others)
-    met, applied = set(), set()
-    for form in sorted(forms, key=lambda form: not form.predicts):
-        route = route_of(form.action, "POST")
-        print(form.page, form.action)
-        if not form.predicts:
-            try_direct(desk, form, fails=route not in met)
-        elif try_predicting(desk, form, fails=route not in applied):
-            applied.add(route)
-        met.add(route)
-    # A form for which no guess is right has no Apply to click.
-    unguessed = {route_of(form.action, "POST") for form in forms if form.predicts} - applied
-    print(f"{len(forms)} forms of {len(met)} routes; never applied: {sorted(unguessed)}")
-    assert len(unguessed) <= len(applied) // 4
-    sent = {route_of(one.path, "POST") for one in desk.network.sent}
-    assert sent >= (
-        routes_with_fields() - ELSEWHERE if name == "ops1" else {"/new", "/vms/{name}/remove", "/do/{name}"}
-    )
+    found = {route_of(form.action, "POST") for form in forms}
+    assert found >= (routes_with_fields() - ELSEWHERE - ON_THE_WAY if name == "ops1" else OF_TENANTS)
+    # A new name can't be taken back.
+    return sorted(forms, key=lambda form: (form.action.endswith("/rename"), not form.predicts, form.action))
+
+
+@pytest.mark.parametrize(("name", "share"), [(name, share) for name, count in SHARES.items() for share in range(count)])
+def test_every_form(desk: Desk, tmp_path, subtests, name: str, share: int) -> None:
+    """Each is sent too early while its prediction is slow. The first of each route also meets all other faults."""
+    furnish(desk, VMS[name], tmp_path)
+    desk.user.log_in(name, "cairn")
+    forms = forms_of(desk, name)
+    usable = [form for form in forms if not look_up(REFUSED, form.action)]
+    firsts = {route_of(form.action, "POST"): form for form in reversed(usable)}.values()
+    for form in forms[share :: SHARES[name]]:
+        with subtests.test(form.page), desk.taken_back():
+            if form not in usable:
+                try_refused(desk, form)
+            elif form.predicts:
+                try_predicting(desk, form, fails=form in firsts)
+            else:
+                try_direct(desk, form, fails=form in firsts)
 
 
 def routes_with_fields() -> set[str]:

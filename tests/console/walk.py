@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass
 from urllib.parse import parse_qs, urlsplit
@@ -16,8 +15,6 @@ from tests.unit.manager.web.forms import Page
 ROUTES = [route for router in pages.routers for route in router.routes]
 # Manuals, lists and downloads. Their only buttons are those of a change, which the forms lead to.
 WITHOUT_FORMS = re.compile(r"/(handbook|history|search|changes|runs|api|grafana|login)|.*/(console|shell|journal)")
-# A route with more forms than these generates them from a table: one of each mix of fields stands for the others.
-MOST_OF_A_ROUTE = 10
 
 
 @dataclass(frozen=True)
@@ -65,15 +62,4 @@ def find_forms(client: httpx.Client, start: list[str], others: set[str]) -> list
         addresses += [link.partition("#")[0] for link in Page(answer.text).links if link.startswith("/")]
         for form in forms_on(address, answer.text):
             found.setdefault((form.action, form.kinds), form)
-    return _thinned(list(found.values()))
-
-
-def _thinned(forms: list[Found]) -> list[Found]:
-    by_route = defaultdict(list)
-    for form in forms:
-        by_route[route_of(form.action, "POST")].append(form)
-    return [
-        form
-        for some in by_route.values()
-        for form in (some if len(some) <= MOST_OF_A_ROUTE else {one.kinds: one for one in reversed(some)}.values())
-    ]
+    return list(found.values())

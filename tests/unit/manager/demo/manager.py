@@ -98,9 +98,9 @@ def announce_server(settings: Settings) -> None:
     os.utime(settings.waiting / NEWCOMER, (0, 1 << 32))
 
 
-def for_browser(home: Path, step_seconds: float = 0.5) -> Manager:
+def for_browser(home: Path, reader: Reader | None = None, step_seconds: float = 0.5) -> Manager:
     """Return the manager with its scripts, and with a server that waits. Somebody rolls files1 back, for ever."""
-    manager = demo_manager(home, step_seconds=step_seconds)
+    manager = demo_manager(home, reader, step_seconds)
     manager.settings.share = ROOT / "build/console/usr/share"
     announce_server(manager.settings)
     cluster: Any = manager.cluster
