@@ -288,7 +288,7 @@ def ports_page() -> str:
     lines = [["on", "what", "port", "who reaches it", "key"], ["---"] * 5]
     for place, table in (("nodes", "ON_NODES"), ("manager", "ON_MANAGER")):
         for port in known[table]:
-            numbers = f"{' and '.join(port.protocols).upper()} {', '.join(port.numbers).replace('-', ' to ')}"
+            numbers = f"{' and '.join(map(str.upper, port.protocols))} {', '.join(port.numbers).replace('-', ' to ')}"
             lines.append([place, port.what, numbers, port.who, port.key and f"`{port.key}`"])
     return with_table(PORTS_PAGE, PORTS, lines)
 

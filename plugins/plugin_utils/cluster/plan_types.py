@@ -249,6 +249,7 @@ class FirewallPlan(TypedDict):
 
     nodes: list[Object]  # on each node
     manager: list[Object]  # on the manager
+    new_macs: list[str]  # those of ReservedPlan.own_macs that no VM has yet
 
 
 class EvpnPlan(TypedDict):

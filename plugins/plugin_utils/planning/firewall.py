@@ -21,6 +21,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import bg
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning import adoption, reserved
 from ansible_collections.cairn.hci.plugins.plugin_utils.services import plan as services
 from ansible_collections.cairn.hci.plugins.plugin_utils.services.clients import client_keys
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm import macs
 
 VARIABLE = "network_firewall"
 # They believe the address of a sender, and need no answer to reach it.
@@ -163,11 +164,12 @@ def _on_manager(inventory: Inventory) -> Iterator[ports.Port]:
                 yield port._replace(numbers=(str(chosen[port.name]),))
 
 
-def plan(inventory: Inventory, nodes: Mapping[str, NodePlan]) -> FirewallPlan:
+def plan(inventory: Inventory, nodes: Mapping[str, NodePlan], own_macs: list[str]) -> FirewallPlan:
     """The services that not everybody may reach."""
     members, used = [*reserved.members(inventory, nodes), *_private_networks(inventory)], _in_use(inventory)
     on_nodes = (port for port in ports.ON_NODES if used.get(port.name, True))
     return {
         "nodes": [found for port in on_nodes if (found := _closed(inventory, port, members))],
         "manager": [found for port in _on_manager(inventory) if (found := _closed(inventory, port, members))],
+        "new_macs": sorted(own_macs - macs.holders(inventory).keys()),
     }

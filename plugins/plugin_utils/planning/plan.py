@@ -155,7 +155,7 @@ def _networks(inventory: Inventory, store: CephCluster | EtcdCluster, nodes: dic
         "leases": inventory.leases,
         "unused_groups": unused_groups(inventory),
         "protection": {**protection.plan(inventory), "reserved": own},
-        "firewall": firewall.plan(inventory, nodes),
+        "firewall": firewall.plan(inventory, nodes, own["own_macs"]),
         "dns": dns.plan(inventory, nodes),
     }
 

@@ -19,6 +19,10 @@
     tasks_from: protection
   when: cairn_plan.protection.members | length > 0 and _vm_rules
 
+- name: Let a new interface of the manager or a storage server use its reserved address
+  ansible.builtin.include_role: {name: cairn.hci.network, tasks_from: firewall, rolespec_validate: false}
+  when: cairn_plan.firewall.new_macs | length > 0 and _vm_changes and cairn_node.rules.firewall is defined
+
 - name: Define, change, start and stop the VMs of the cluster
   cairn.hci.vm_steps:
     steps: "{{ cairn_plan | cairn.hci.vm_steps('cluster', cairn_plan.speaker, hostvars, restored=_vm_restored, **_vm_limits) }}"

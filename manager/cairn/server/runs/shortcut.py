@@ -159,8 +159,8 @@ def scope_of(about: Sequence[str], edited: Edited, before: Declared, after: Decl
     if (len(vms) < len(about) or not about) and not only_images:
         return None
     own = {*after.groups.get("manager", []), *after.groups.get("storage_vms", [])}
-    if "vm_ssh_keys" in edited.variables and not own.isdisjoint(vms):
-        return None  # Only a whole run logs in to them.
+    if not ({"vm_ssh_keys", "vm_nics"}.isdisjoint(edited.variables) or own.isdisjoint(vms)):
+        return None  # Only a whole run logs in to them, and tells the firewall their interfaces.
     new = [name for name in vms if name not in before.vms]
     return Scope(
         vms=vms,

@@ -201,6 +201,12 @@ def test_a_manager_that_was_renamed_or_imported_has_its_old_mac_address(managed)
     assert managed.plan()["protection"]["reserved"]["own_macs"] == ["00:50:56:00:00:01", derive_mac("web1", "lan")]
 
 
+def test_a_run_for_vms_alone_knows_when_the_firewall_lacks_an_interface(managed):
+    assert managed.plan()["firewall"]["new_macs"] == [derive_mac("web1", "lan")]
+    managed.facts["node1"]["vm_macs"] = {"web1": [derive_mac("web1", "lan")]}
+    assert managed.plan()["firewall"]["new_macs"] == []
+
+
 def test_a_name_like_the_beginning_of_an_address_makes_no_vm_a_server(single):
     single.groups["vms"].append("198.51")
     single.hosts["198.51"] = {"ansible_host": "192.0.2.103", "vm_disks": [{"size": "20GiB"}]}
