@@ -18,6 +18,7 @@ from cairn.server.inventory.files.entries import cut
 from cairn.server.inventory.worker import Loader
 from cairn.server.runs.order import sources
 from cairn.server.runs.planning import Planner
+from cairn.server.runs.shortcut import Edited, scope_of
 from jinja2 import Template
 
 from tests.unit.plugins.plugin_utils.conftest import GIB, domain, facts
@@ -371,3 +372,9 @@ def test_an_excerpt_has_an_image_that_came_after_its_checkout(bring):
     commit = inventory.write(inventory.draft([Edit(host="vm0", settings={"vm_vcpus": 4})]), "", OPS1)
     (inventory.settings.home / "files/late.raw").write_text("late")
     assert Path(inventory.excerpt(commit, ["vm0"]).tree, "late.raw").read_text() == "late"
+
+
+def test_new_interfaces_of_the_manager_need_the_playbook_for_the_firewall(bring):
+    declared = bring({"hosts": plain(2) + "manager:\n  hosts: {vm0: {}}\n"}).declared()
+    edited = Edited(declared.commit, ["vm_nics"])
+    assert [scope_of([vm], edited, declared, declared) is None for vm in ("vm0", "vm1")] == [True, False]
