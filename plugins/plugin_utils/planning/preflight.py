@@ -186,10 +186,8 @@ def check(inventory: Inventory, options: Options, problems: Problems, fetch: Fet
     check_inventory(inventory, problems, bad)
     values.check(inventory, problems, bad)
     ha_checks.check(inventory, problems, bad)
-    manager.check(inventory, problems)
-    syslog.check(inventory, problems)
-    backup.check(inventory, problems)
-    quotas.check_limits(inventory, problems)
+    for one in (manager.check, syslog.check, backup.check, quotas.check_limits):
+        one(inventory, problems)
     if not inventory.nodes:
         return None
     nodes.check(inventory, problems, bad)
