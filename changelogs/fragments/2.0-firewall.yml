@@ -18,7 +18,7 @@ breaking_changes:
     If guests share the storage network, ``network_firewall.ceph`` also needs the clients of an adopted Ceph, and the nodes of a second cluster that
     ``mirror_sites`` doesn't list. With pools or backups on NFS, rpcbind only answers the nodes, those servers, and ``network_firewall.rpcbind``.
   - >-
-    If the server of an NFS or SAN pool, or of backups on NFS, is a VM of the same cluster, declare that VM with the server's address as ``ansible_host``, or
-    with its name. Otherwise, it can't use that address.
+    If a VM of the cluster is the server of an NFS or SAN pool or of backups on NFS, or bridges the nodes' own traffic, list it in ``network_trusted_vms``.
+    site.yml asks for that if the VM has the server's name or address.
   - If guests share the storage network, no node can be added while another one is left out of the inventory. Bring that back, or remove it, first.
   - The service ``cairn-ovn-tunnels`` and the table ``cairn_ovn`` are gone. ``cairn-protection`` and ``cairn_firewall`` do their work.

@@ -55,6 +55,7 @@ CLUSTER_WIDE = (
     "network_evpn",
     "network_dns",
     "network_firewall",
+    "network_trusted_vms",
     "network_one_by_one",
     "libvirt_guests",
     "ha_enabled",

@@ -71,6 +71,7 @@ def check(inventory: Inventory, problems: Problems) -> None:
     """Check the variable, and that the firewall cuts off nobody whom the cluster needs or serves."""
     for key in inventory.cluster(VARIABLE) or {}:
         attempt(problems, "", declared, inventory, key)
+    reserved.check(inventory, problems)
     if problems or _private_networks(inventory):
         return
     for text in _unknown_clients(inventory) if declared(inventory, "ceph") is None else ():

@@ -62,7 +62,7 @@ class Footprint(NamedTuple):
 def footprints(inventory: Inventory, folder: str) -> dict[str, Footprint]:
     """Those of all VMs, as they are written. It doesn't matter in which `folder` the inventory is."""
     balanced = (name for one in inventory.balancers.values() for name in one.get("vms") or [])
-    always = {*inventory.managers, *inventory.storage_vms, *balanced}
+    always = {*inventory.managers, *inventory.storage_vms, *balanced, *(inventory.cluster("network_trusted_vms") or ())}
     return {
         name: Footprint(
             sorted(set(_has(vm, inventory))),

@@ -11,6 +11,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping
 
+from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest
 from ansible_collections.cairn.hci.plugins.module_utils.pools.san import iscsi
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import addresses
@@ -21,6 +23,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import macs
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import vm_nics
 
+TRUSTED = "network_trusted_vms"
 # The host in each notation of mon_host, and in the repository of backups on NFS.
 _MONITOR = re.compile(r"(?:\[?v[12]:)?(?:\[([0-9a-fA-F:]+)\]|([\w.-]+))")
 _SHARE = re.compile(r"nfs:\[?([^/]+?)\]?:/")
@@ -89,7 +92,7 @@ def plan(inventory: Inventory, nodes: Mapping[str, NodePlan], external: Object |
     servers = set(storage_servers(inventory, external))
     bmcs = {(node.get("ha_bmc") or {}).get("address") for node in inventory.nodes.values()}
     others = filter(None, (*bmcs, inventory.cluster("services_address")))
-    own = [vm for vm in inventory.present() if _is_own(vm, inventory, servers)]
+    own = [vm for vm in inventory.present() if _is_own(vm, inventory)]
     interfaces = (one for name, node in nodes.items() for one in node_interfaces(inventory.nodes[name], node))
     return {
         "hosts": sorted({*members(inventory, nodes), *managers(inventory), *servers, *others}),
@@ -105,9 +108,22 @@ def _macs(vms: list[Machine], inventory: Inventory) -> set[str]:
     return held | {nic["mac"] for vm in vms for nic in vm_nics(vm, inventory.once(VmNetworks))}
 
 
-def _is_own(vm: Machine, inventory: Inventory, servers: set[str]) -> bool:
-    """Whether a VM is one of the cluster's own machines: the manager, a storage VM, or the server of a pool."""
-    if vm.name in inventory.managers or vm.name in inventory.storage_vms:
-        return True
-    named = any(f"{one}.".startswith(f"{vm.name}.") and not ip.address(one) for one in servers)
-    return named or bool(servers and servers & hosts_of(vm, inventory))
+def _is_own(vm: Machine, inventory: Inventory) -> bool:
+    """Whether a VM may use the reserved addresses. Tenants choose names and addresses, so these prove nothing."""
+    return any(vm.name in names for names in (inventory.managers, inventory.storage_vms, inventory.cluster(TRUSTED)))
+
+
+def check(inventory: Inventory, problems: Problems) -> None:
+    """Check that no storage server in a VM loses its network, and that no later VM inherits the trust in a name."""
+    there = {vm.name for vm in inventory.present()}
+    for name in sorted(set(inventory.cluster(TRUSTED)) - there):
+        problems.add("", mistake(TRUSTED, f"{TRUSTED} has {name}, which is no VM; {nearest(name, there)}"))
+    servers = set(storage_servers(inventory, None))
+    for vm in (one for one in inventory.present() if servers and not _is_own(one, inventory)):
+        named = {one for one in servers if f"{one}.".startswith(f"{vm.name}.") and not ip.address(one)}
+        for server in sorted(named | (servers & hosts_of(vm, inventory))):
+            problems.add(
+                vm.name,
+                f"it has the name or address of the storage server {server}; choose another, or if it is that server, "
+                f"list it in {TRUSTED}.",
+            )

@@ -236,6 +236,14 @@ argument_specs:
             type: list
             elements: str
             description: Other machines that ask the nodes for the state of a UPS.
+      network_trusted_vms:
+        type: list
+        elements: str
+        default: []
+        version_added: 2.0.0
+        description:
+          - The VMs that may use the addresses of the cluster's own machines, as the manager and the storage VMs may. No other guest can.
+          - List a VM that is the server of a pool or of backups on NFS, or a firewall that bridges the nodes' traffic.
       network_rollback_timeout:
         type: int
         default: 60

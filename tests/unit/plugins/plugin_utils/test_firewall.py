@@ -131,12 +131,20 @@ def test_nodes_and_the_manager_are_reserved_and_only_the_manager_may_use_that(ma
 
 
 @pytest.mark.parametrize("server", ["db1.example.com", "address", "nas.example.com"])
-def test_a_storage_server_is_reserved_and_may_be_a_vm(world, server):
+def test_a_storage_server_is_reserved_and_is_only_a_vm_if_the_administrator_says_so(world, server):
     server = world.hosts["db1"]["ansible_host"] if server == "address" else server
     world.nodes |= {"backup_repository": f"nfs:{server}:/backups", "backup_password": "a long password"}
+    if "nas" not in server:
+        assert f"of the storage server {server}; choose another, or if it is" in world.errors()[0]
+        world.nodes["network_trusted_vms"] = ["db1"]
     found = world.plan()["protection"]["reserved"]
     assert server in found["hosts"]
     assert found["own_macs"] == ([] if "nas" in server else [derive_mac("db1", "lan")])
+
+
+def test_no_later_vm_inherits_the_trust_in_a_name(world):
+    world.nodes["network_trusted_vms"] = ["db2"]
+    assert "network_trusted_vms has db2, which is no VM" in world.errors()[0]
 
 
 def test_the_servers_of_pools_and_of_an_external_ceph(world):
