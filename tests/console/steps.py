@@ -17,7 +17,8 @@ from selenium.webdriver.remote.webelement import WebElement
 from selenium.webdriver.support.ui import Select
 
 # Chromium without its tabs, menus and settings, which would take as much of the processor as the pages do.
-BROWSER = "/usr/bin/chromium-headless-shell"
+# Its script in /usr/bin would leave it running when the driver quits.
+BROWSER = "/usr/lib/chromium/chromium-headless-shell"
 FLAGS = [
     "--disable-dev-shm-usage",  # A container has only 64 MiB there.
     "--disable-gpu",
