@@ -99,7 +99,8 @@ test: venv $(TOOLS) $(NEWEST)/.stamp $(CONSOLE)/.stamp ## run what CI runs: lint
 	$(RECORDED) $(MAKE) everything SUITE=test
 
 # These tests mostly start Ansible. "make test" runs them with the newest ansible-core, and its lab with the pinned one.
-PLAYS := tests/unit/playbooks tests/unit/plugins/test_brief.py tests/unit/roles/test_alone.py
+# Only Debian's Python has apt, which test_update.py needs.
+PLAYS := $(filter-out %/test_update.py,$(wildcard tests/unit/playbooks/test_*.py)) tests/unit/plugins/test_brief.py tests/unit/roles/test_alone.py
 # Nodes without a cluster are idle, so they are built beside the checks that use one core. The story kills a node, and runs alone.
 everything: quick
 	$(PART) 'linters and types, while the lab is built' $(MAKE) --jobs=2 --output-sync=target --assume-old=quick ci-nodes lint types command
