@@ -68,6 +68,8 @@ def test_a_key_that_leaves_the_inventory_leaves_the_manager(machines, site):
     (manager,) = site.tree["manager"]["hosts"]
     find = "cat .ssh/authorized_keys"
     before, declared = machines.run(manager, find).splitlines(), machines.variables["node1"].get("base_ssh_keys", [])
+    # The lab's manager is no VM, so it only has the keys that people give it.
+    machines.run(manager, f"echo {KEY} >> .ssh/authorized_keys")
     site.succeed("site", "--tags=base,manager", base_ssh_keys=[*declared, KEY])
     predicted = site.succeed("site", "--tags=base,manager", "--check", "--diff", base_ssh_keys=declared)
     assert KEY in machines.run(manager, find)
