@@ -27,6 +27,7 @@ options:
       protocols: {description: "V(tcp), V(udp), or both.", type: list, elements: str, default: []}
       numbers: {description: Ports and ranges of ports., type: list, elements: str, default: []}
       sources: {description: The hosts and networks that may reach it., type: list, elements: str, default: []}
+      declared: {description: Those of them that C(network_firewall) has., type: list, elements: str, default: []}
       guests: {description: The addresses of guests that have the service too., type: list, elements: str, default: []}
       vnis: {description: Only packets of VXLAN with these VNIs are meant., type: list, elements: int, default: []}
       routed: {description: Also accept all that arrives on the link of its address., type: bool, default: false}

@@ -11,7 +11,7 @@ from __future__ import annotations
 import ipaddress
 import json
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import ANY, output, run
 from ansible_collections.cairn.hci.plugins.module_utils.network import firewall_rules, guard, reserved
@@ -28,7 +28,7 @@ OPTIONS: Object = {
         "options": {
             "name": {"type": "str", "required": True},
             "key": {"type": "str", "default": "", "no_log": False},
-            **dict.fromkeys(("protocols", "numbers", "sources", "guests"), TEXTS),
+            **dict.fromkeys(("protocols", "numbers", "sources", "declared", "guests"), TEXTS),
             "vnis": {"type": "list", "elements": "int", "default": []},
             **{name: {"type": "bool", "default": False} for name in ("routed", "tunnel")},
         },
@@ -74,10 +74,10 @@ def _host(end: str) -> str:
     return end.rpartition(":")[0].strip("[]").partition("%")[0].removesuffix("]").removeprefix("::ffff:")
 
 
-def _shut_out(port: Object, peers: set[str]) -> list[str]:
-    """Those of some machines that couldn't connect to a service again."""
-    networks = [ipaddress.ip_network(one) for one in port["sources"]]
-    return sorted(one for one in peers if not any(ipaddress.ip_address(one) in network for network in networks))
+def _outside(networks: Iterable[str], peers: set[str]) -> set[str]:
+    """Those of some addresses that are in none of the networks."""
+    parsed = [ipaddress.ip_network(one) for one in networks]
+    return {one for one in peers if not any(ipaddress.ip_address(one) in network for network in parsed)}
 
 
 def remarks(given: list[Object], ports: list[Object]) -> Iterator[str]:
@@ -86,10 +86,11 @@ def remarks(given: list[Object], ports: list[Object]) -> Iterator[str]:
     for name in sorted(one for one in names if not reserved.resolve([one])):
         yield f"The firewall doesn't let {name} in, because that name can't be found; set its address as ansible_host."
     watched = [(one, _peers(one)) for one in ports if one["key"] and "tcp" in one["protocols"] and not one["routed"]]
-    somebody_stays = any(len(_shut_out(port, peers)) < len(peers) for port, peers in watched if port["key"] == "admin")
+    # The manager is always logged in to the nodes, but it is nobody who could undo a mistake.
+    somebody_stays = any(peers - _outside(one["declared"], peers) for one, peers in watched if one["key"] == "admin")
     for port, peers in watched:
-        if lost := _shut_out(port, peers):
-            what = f"{', '.join(lost)} could no longer connect to {port['name']}"
+        if lost := _outside(port["sources"], peers):
+            what = f"{', '.join(sorted(lost))} could no longer connect to {port['name']}"
             if port["key"] == "admin" and not somebody_stays:
                 raise ResourceError(
                     f"{what}, and nobody else is logged in; add your network to network_firewall.admin."

@@ -146,6 +146,7 @@ def _closed(inventory: Inventory, port: ports.Port, members: list[str]) -> Objec
         "protocols": list(port.protocols),
         "numbers": list(port.numbers),
         "sources": sorted({*members, *manager, *_peers(inventory, port.name), *(more or ())}),
+        "declared": more or [],
         "routed": bool(others and _private_networks(inventory)),
         "tunnel": port.name in TUNNELS,
         "vnis": _vnis(inventory, port.name),

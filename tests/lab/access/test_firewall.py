@@ -80,10 +80,11 @@ def test_a_guest_that_takes_an_address_gets_nothing_and_disturbs_nothing(site, m
         machines.inside(GUEST, claim)
 
     try:
-        record_property(f"a guest claims the address of {victim}", site.undisturbed(take))
+        site.undisturbed(take)
         sent, got = map(int, re.findall(r"packets (\d+)", machines.run(home, "nft list table bridge watch")))
     finally:
         machines.ask(home, "nft delete table bridge watch")
+    record_property(f"a guest claims the address of {victim}", f"{sent} claims, {got} packets received")
     assert sent > 0
     assert got == 0
     assert all(stolen in machines.run(other, f"ip neighbor show {target}") for other in others)

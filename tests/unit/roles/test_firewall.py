@@ -30,7 +30,7 @@ def mac(name):
 
 
 def service(name, protocol, numbers, *sources, **options):
-    usual = {"key": "", "vnis": [], "guests": [], "routed": False, "tunnel": False}
+    usual = {"key": "", "declared": sources, "vnis": [], "guests": [], "routed": False, "tunnel": False}
     return usual | {"name": name, "protocols": [protocol], "numbers": numbers.split(), "sources": sources} | options
 
 
@@ -318,6 +318,19 @@ def test_those_who_are_connected_are_named_and_the_last_administrator_stays(node
                 list(firewall.remarks([port], [port]))
         else:
             assert [text[: len("".join(said))] for text in firewall.remarks([port], [port])] == said
+
+
+def test_the_manager_is_not_somebody_who_could_still_log_in(node):
+    port = service("ssh", "tcp", "2222", "10.0.0.10", "203.0.113.0/24", key="admin", declared=["203.0.113.0/24"])
+    with (
+        socket.create_server((NODE, 2222)),
+        opened("manager", node, socket.SOCK_STREAM) as manager,
+        opened("outside", node, socket.SOCK_STREAM) as administrator,
+    ):
+        for client in (manager, administrator):
+            client.connect((NODE, 2222))
+        with pytest.raises(ResourceError, match="nobody else is logged in"):
+            list(firewall.remarks([port], [port]))
 
 
 def test_a_stranger_at_the_console_does_not_keep_it_open(node):
