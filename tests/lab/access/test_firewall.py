@@ -13,8 +13,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import ports
 
 from tests.lab.harness.basics import wait
 from tests.lab.harness.cluster import Cluster
-from tests.lab.harness.handbook import set_up_backups
 from tests.lab.harness.machines import Machines
+from tests.lab.harness.repository import Repository
 from tests.lab.harness.scenarios import SCENARIOS, kill
 from tests.lab.harness.trial import survive
 
@@ -197,9 +197,9 @@ def test_a_node_is_added_and_a_guest_migrates_there(lab, site):
 
 
 def test_a_guest_is_backed_up(site):
-    set_up_backups(site)
+    repository = Repository(site)
     site.succeed("vm/backup", vms=GUEST)
-    assert GUEST in site.succeed("vm/backups", vms=GUEST)
+    assert repository.points(GUEST)
 
 
 def test_it_survives_its_node_which_returns_with_its_firewall(machines, site):
