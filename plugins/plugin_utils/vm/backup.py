@@ -27,7 +27,8 @@ KINDS = "sftp:user@host:/path, rest:https://host:8000/path/, s3:https://host/buc
 # A TiB makes almost a million entries in restic's index, which a backup and a restore on one node each hold in memory.
 TIB, MEMORY_PER_TIB = 1 << 40, 256 * MIB
 # A VM is recorded with the size that it has. Where it is restored, its flavour may be another, or missing.
-LEFT_OUT = {*PRIVATE, flavours.CHOICE, flavours.ALL}
+# The images are the cluster's, and their paths differ between controllers.
+LEFT_OUT = {*PRIVATE, "vm_images", flavours.CHOICE, flavours.ALL}
 
 
 def check(inventory: Inventory, problems: Problems) -> None:

@@ -59,6 +59,12 @@ def test_a_vms_settings_have_its_part_of_the_inventory() -> None:
     assert web1["inventory"] == {"ansible_host": "10.0.0.9", "vm_memory": "1GiB"}
 
 
+def test_they_are_the_same_on_each_controller() -> None:
+    vm = inventory().vms["web1"]
+    vm.vars["vm_images"], vm.given = {"debian": {"path": "/home/alice/debian.qcow2"}}, vm.given | {"vm_images"}
+    assert "alice" not in str(backup.vm_settings(vm))
+
+
 def test_a_restored_vm_has_its_user() -> None:
     world = inventory()
     world.vms["web1"].user = "admin"
