@@ -116,7 +116,7 @@
   max_fail_percentage: 0
   vars_files: [osd/vars.yml]
   vars:
-    osd_erase: "{{ erase | default(true) | bool }}"
+    osd_erase: "{{ erase | default(true) | string | default(true, true) | bool }}"
   tasks:
     - name: Name the disks that are erased
       ansible.builtin.import_tasks: osd/name_disks.yml

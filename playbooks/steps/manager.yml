@@ -35,7 +35,8 @@
             # The keys of whoever last ran this elsewhere. New VMs get them, and without users, they may push the inventory.
             _base_key_copies: >-
               {{ ['/var/lib/cairn/.ssh/id_people.pub']
-                 + ([] if manager_users | default([]) or manager_oidc | default(none) else ['/etc/cairn/authorized_keys']) }}
+                 + ([] if lookup('cairn.hci.checked', 'manager_users', default=[]) or lookup('cairn.hci.checked', 'manager_oidc')
+                    else ['/etc/cairn/authorized_keys']) }}
 
         - name: Set up Prometheus and Alertmanager
           ansible.builtin.include_role:

@@ -16,6 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Resource
 from ansible_collections.cairn.hci.plugins.module_utils.units import check_server
 
 # Each variable with its option that has the server, or none if the variable itself has it. Pools check their own.
+# So does the manager for manager_clusters, where a wrong entry must not cost the others.
 SERVERS = {
     "ansible_host": "",
     "backup_repository": "",
@@ -24,7 +25,6 @@ SERVERS = {
     "ha_bmc": "address",
     "ha_ups": "server",
     "manager_acme": "server",
-    "manager_clusters": "url",
     "manager_ldap": "urls",
     "mirror_sites": "",
     "monitoring_mail": "smarthost",

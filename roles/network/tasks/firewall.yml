@@ -12,7 +12,6 @@
     rollback_timeout: "{{ lookup('cairn.hci.checked', 'network_rollback_timeout', host=cairn_plan.speaker) }}"
   vars:
     network_is_node: "{{ inventory_hostname in cairn_plan.nodes }}"
-  any_errors_fatal: true
   # A prediction names the ports that open and close.
   diff: "{{ ansible_check_mode or ansible_diff_mode }}"
 

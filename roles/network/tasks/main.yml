@@ -1,12 +1,12 @@
 ---
-# Before a new node has its links, so that the others let it in.
-- name: Set up the firewall
-  ansible.builtin.include_tasks: firewall.yml
-
-# Before the links, because FRR would put its entries back into the flood list of an overlay that no longer has EVPN.
+# First, because FRR would put its entries back into the flood list of an overlay that no longer has EVPN.
 - name: Set up EVPN, or remove it
   ansible.builtin.include_tasks: frr.yml
   when: cairn_plan.evpn is not none or __network_evpn_files[-1].path in cairn_node.files | default({}, true)
+
+# Before a new node has its links, so that the others let it in.
+- name: Set up the firewall
+  ansible.builtin.include_tasks: firewall.yml
 
 - name: Compare the network with the plan
   cairn.hci.bridge:

@@ -60,6 +60,9 @@ class World:
     def node_library(self) -> Object:
         return {}
 
+    def firewall(self, **_options: Any) -> Object:
+        return {}
+
     def config_file(self, **_options: Any) -> Object:
         return {"files": []}
 

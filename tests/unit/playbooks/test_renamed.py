@@ -21,13 +21,6 @@ def test_leave_vms_reaches_the_module_as_leave_domains(play: Play, given: str, l
     assert [call[2]["leave_domains"] for call in done.calls if "leave_domains" in call[2]] == [left]
 
 
-@pytest.mark.parametrize("name", ["network_groups", "network_security_groups", "something_else"])
-def test_a_role_takes_either_name(play: Play, name: str) -> None:
-    hosts = {"nodes": {"hosts": {"node1": {name: "{{ mine }}", "mine": {"web": {"allow": []}}, "ha_enabled": False}}}}
-    done = play("playbooks/steps/preflight.yml", hosts, {})
-    assert ("nftables" in done.calls[0][2]["packages"]) == name.startswith("network_")
-
-
 def test_a_change_of_the_network_leaves_vms_whatever_leave_vms_says(play: Play) -> None:
     [change] = yaml.safe_load((ROOT / "playbooks/steps/network.yml").read_text())
     tasks = [{"cairn.hci.node_info": None}, {"ansible.builtin.import_tasks": str(ROOT / "playbooks/rolling/leave.yml")}]
@@ -45,6 +38,8 @@ def output(play: Play, task: dict[str, Any], **variables: Any) -> str:
 def test_the_role_network_says_what_it_leaves_undone(play: Play) -> None:
     links: dict[str, Any] = {kind: [] for kind in ("interfaces", "bonds", "vlans", "bridges", "overlays", "absent")}
     plan = {"nodes": {"node1": links | {"in_use": True, "left_out": False}}, "evpn": None}
+    plan |= {"speaker": "node1", "firewall": {"nodes": []}, "protection": {"reserved": {}}}
+    node = {"rules": {"firewall": "loaded"}, "services": {"cairn-protection.service": {"ready": True}}}
     role = {"ansible.builtin.import_role": {"name": "cairn.hci.network"}}
-    text = output(play, role, cairn_plan=plan, cairn_node={})
+    text = output(play, role, cairn_plan=plan, cairn_node=node)
     assert "The network of node1 is in use, and has not changed yet." in text

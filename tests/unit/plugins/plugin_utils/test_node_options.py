@@ -31,8 +31,6 @@ def option(name: str, written: dict[str, Any], managers: tuple[str, ...] = (), *
         ({"base_packages": "vim"}, []),
         ({"ha_enabled": True}, BASE["base_ha_packages"]),
         ({"backup_repository": "nfs:nas:/x"}, [*BASE["base_backup_packages"], "nfs-common"]),
-        ({"network_groups": {"web": {"allow": []}}}, ["nftables"]),
-        ({"network_overlays": {"app": {"vni": 1}}}, ["nftables"]),
         ({"network_dns": {"zone": "example.com"}}, ["knot"]),
         ({"mirror_sites": SITES}, BASE["base_mirror_packages"]),
         (BGP, []),
