@@ -6,6 +6,9 @@ import socket
 from contextlib import suppress
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.network.firewall_rules import OWN_TAPS
+
+from tests.lab.harness.machines import Machines
 
 pytestmark = pytest.mark.lab("default")
 NODES = {"alpha": "10.90.0.11", "beta": "10.90.0.12", "gamma": "10.90.0.13"}
@@ -48,6 +51,19 @@ def test_a_node_answers_nobody_without_a_certificate(host, port):
 def test_the_firewall_keeps_guests_from_our_ports(host):
     knocks = [f"timeout 5 bash -c ': < /dev/tcp/{NODES['alpha']}/{port}' && echo {port} &" for port in (SSH, *OURS)]
     assert host("web1").check_output(" ".join([*knocks, "wait"])).split() == [str(SSH)]
+
+
+def test_the_firewall_finds_the_tap_of_a_vm_of_the_cluster(lab, host):
+    """The lab's manager is no VM, so another VM takes its place for a moment."""
+    node, settings = host(Machines(lab.inventory).where()["web2"]), "/etc/cairn/reserved.json"
+    tap, _kind, _bridge, _model, mac = node.check_output("virsh -q domiflist web2").split()
+    trusted, restart = f"ip -brief link show group {OWN_TAPS}", "systemctl restart cairn-protection"
+    node.check_output(f"sed -i.kept %s {settings} && {restart}", f's/"own_macs": ./&"{mac}"/')
+    try:
+        assert [line.split()[0] for line in node.check_output(trusted).splitlines()] == [tap]
+    finally:
+        node.check_output(f"mv {settings}.kept {settings} && {restart}")
+    assert node.check_output(trusted) == ""
 
 
 def test_qemu_is_confined(host):
