@@ -126,5 +126,5 @@ def plan(inventory: Inventory) -> MirrorPlan | None:
 
 def declaration(vm: Machine, inventory: Inventory) -> Object:
     """Return what the other inventory needs to declare a VM; its disks exist, so it needs no image."""
-    found = vm_settings(vm)["inventory"]
+    found: Object = vm_settings(vm)["inventory"]
     return found | given(ansible_user=vm.user, vm_ssh_keys=login_keys(vm, inventory), vm_mirror=True)
