@@ -99,8 +99,9 @@ test: venv $(TOOLS) $(NEWEST)/.stamp $(CONSOLE)/.stamp ## run what CI runs: lint
 	$(RECORDED) $(MAKE) everything SUITE=test
 
 # These tests mostly start Ansible. "make test" runs them with the newest ansible-core, and its lab with the pinned one.
-# Only Debian's Python has apt, which test_update.py needs.
-PLAYS := $(filter-out %/test_update.py,$(wildcard tests/unit/playbooks/test_*.py)) tests/unit/plugins/test_brief.py tests/unit/roles/test_alone.py
+# Its environment lacks apt and ansible-runner, which two of them need.
+PINNED_PLAYS := tests/unit/playbooks/test_update.py tests/unit/playbooks/test_awx_job.py
+PLAYS := $(filter-out $(PINNED_PLAYS),$(wildcard tests/unit/playbooks/test_*.py)) tests/unit/plugins/test_brief.py tests/unit/roles/test_alone.py
 # Nodes without a cluster are idle, so they are built beside the checks that use one core. The story kills a node, and runs alone.
 everything: quick
 	$(PART) 'linters and types, while the lab is built' $(MAKE) --jobs=2 --output-sync=target --assume-old=quick ci-nodes lint types command
@@ -238,7 +239,7 @@ test-api: venv ## send thousands of generated requests to the manager's API
 # Not the nodes' code that needs libvirt-python, which Debian packages for its own Python only.
 newest: export PATH := $(CURDIR)/$(NEWEST)/bin:$(PATH)
 newest: $(NEWEST)/.stamp $(TOOLS) ## run the unit tests of the controller's code, modules and roles with the newest ansible-core
-	$(UNIT_TESTS) --ignore=tests/unit/plugins/module_utils tests/unit/plugins tests/unit/playbooks \
+	$(UNIT_TESTS) $(PINNED_PLAYS:%=--ignore=%) --ignore=tests/unit/plugins/module_utils tests/unit/plugins tests/unit/playbooks \
 	  tests/unit/plugins/module_utils/test_resource.py tests/unit/roles/test_alone.py
 
 sanity-newest: export PATH := $(CURDIR)/$(NEWEST)/bin:$(PATH)
