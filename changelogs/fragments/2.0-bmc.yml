@@ -20,6 +20,6 @@ bugfixes:
     pci_device - After a renumbering of the PCI buses, a node could take away its own system disk or network card at boot, if that was of the same
     kind as a reserved one. Serial numbers are now compared, and a device with a mounted disk stays. ``site.yml`` updates existing reservations.
   - pci_device - Devices with reserved memory (RMRR), and groups with a bridge whose driver blocks VFIO, are refused before the node loses them.
-  - preflight - A node whose firmware has the IOMMU switched off is refused, and no longer rebooted for ``intel_iommu=on`` in vain.
+  - preflight - A node whose firmware has the IOMMU switched off is refused, and no longer rebooted for ``intel_iommu=on``, which would not help.
 minor_changes:
   - The README shows the failover after each of three faults. Its earlier figure only held for a server that goes off while its BMC keeps its power.

@@ -43,7 +43,7 @@ def node_interfaces(node: Machine, plan: NodePlan) -> set[ip.Interface]:
 
 
 def hosts_of(machine: Machine, inventory: Inventory) -> set[str]:
-    """The addresses of a machine that is no node, or else its name."""
+    """The addresses of a machine other than a node, or else its name."""
     nics = vm_nics(machine, inventory.once(VmNetworks)) if machine.name in inventory.vms else []
     found = {str(ip.interface(nic["address"], machine.name).ip) for nic in nics if nic["address"]}
     return found | {str(machine.address or machine.reached)}
@@ -117,7 +117,9 @@ def check(inventory: Inventory, problems: Problems) -> None:
     """Check that no storage server in a VM loses its network, and that no later VM inherits the trust in a name."""
     there = {vm.name for vm in inventory.present()}
     for name in sorted(set(inventory.cluster(TRUSTED)) - there):
-        problems.add("", mistake(TRUSTED, f"{TRUSTED} has {name}, which is no VM; {nearest(name, there)}"))
+        problems.add(
+            "", mistake(TRUSTED, f"{TRUSTED} has {name}, which is not in the group vms; {nearest(name, there)}")
+        )
     servers = set(storage_servers(inventory, None))
     for vm in (one for one in inventory.present() if servers and not _is_own(one, inventory)):
         named = {one for one in servers if f"{one}.".startswith(f"{vm.name}.") and not ip.address(one)}

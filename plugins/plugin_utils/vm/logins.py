@@ -24,7 +24,7 @@ def plan(inventory: Inventory) -> dict[str, Object]:
     declared = keys_of(line for lines in lists for line in lines)
     had = {line for facts in answers(inventory) for line in facts.get("ssh", {}).get("declared_keys", [])}
     former = sorted(line for line in had if key_of(line) not in declared)
-    # A manager that is no VM is somebody's own machine. It gets no keys, but loses those that leave.
+    # A manager outside the cluster is somebody's own machine. It gets no keys, but loses those that leave.
     machines = {name: {"user": "root", "declared": [], "former": former} for name in inventory.managers}
     return machines | {
         vm.name: {

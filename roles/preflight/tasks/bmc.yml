@@ -8,4 +8,4 @@
     ansible_pipelining: true
   when: _preflight_node.node.ha.bmc.certificate is defined
   register: _preflight_bmc
-  failed_when: false
+  failed_when: false # The module preflight reports what is wrong.

@@ -144,7 +144,7 @@ def test_a_storage_server_is_reserved_and_is_only_a_vm_if_the_administrator_says
 
 def test_no_later_vm_inherits_the_trust_in_a_name(world):
     world.nodes["network_trusted_vms"] = ["db2"]
-    assert "network_trusted_vms has db2, which is no VM" in world.errors()[0]
+    assert "network_trusted_vms has db2, which is not in the group vms" in world.errors()[0]
 
 
 def test_the_servers_of_pools_and_of_an_external_ceph(world):
