@@ -23,7 +23,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.read import reader
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import node_facts
 from ansible_collections.cairn.hci.plugins.plugin_utils.reports.status import table
 from ansible_collections.cairn.hci.plugins.plugin_utils.services.plan import service_memory
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import needs_of
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.candidates import needs_of
 
 LARGEST = 10
 USAGE = ("VCPUS", "MEMORY", "DISKS", "WRITTEN", "SNAPSHOTS", "PER MONTH")

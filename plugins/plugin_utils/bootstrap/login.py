@@ -18,7 +18,7 @@ from subprocess import CompletedProcess
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import check_server
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.laptop import over_ssh
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import NODE_NAME
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import NODE_NAME
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
 
 SSH_FAILED = 255

@@ -24,7 +24,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
     cluster_exists,
     pools,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import monitors as chosen_monitors
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import monitors as chosen_monitors
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import CephCluster
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems

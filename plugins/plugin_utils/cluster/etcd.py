@@ -13,12 +13,8 @@ from collections.abc import Iterator
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.ceph import OFF, clusters
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    Machine,
-    choose_speaker,
-    monitors,
-)
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import choose_speaker, monitors
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import EtcdCluster
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import (
     ASK_FOR_CEPH,

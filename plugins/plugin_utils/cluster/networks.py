@@ -26,12 +26,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import
     storage_interface,
     vlans,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    Machine,
-    attempt,
-    check_once,
-)
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import check_once
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, attempt
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import NetworkPlan
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some

@@ -15,12 +15,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import networks
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import ceph_networks
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    Machine,
-    check_once,
-    cluster_exists,
-)
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import check_once
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, cluster_exists
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import silence
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
 

@@ -17,7 +17,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import is_host
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import storage_interface
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, attempt, check_once, or_none
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import check_once
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, attempt, or_none
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import EvpnPlan
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some

@@ -21,7 +21,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.ovn.addresses import (
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import node_addresses
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, attempt, check_once
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import check_once
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, attempt
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks, listed
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest, some
@@ -37,7 +38,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.protectio
     check_undeclared,
     protected_interfaces,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import vm_nics
 
 VARIABLES = ("network_isolated", "network_routers", "network_security_groups", "network_balancers")
 _NAME = re.compile(r"[a-z][a-z0-9_-]*", re.IGNORECASE)
@@ -119,7 +120,7 @@ def _check_way(
 
     The site may translate addresses, and a DHCP server may assign them.
     """
-    nics, isolated = vm_options.vm_nics(vm, networks), networks.inventory.isolated
+    nics, isolated = vm_nics(vm, networks), networks.inventory.isolated
     bridged = [nic for nic in vm.get("vm_nics") if nic["network"] not in isolated]
     if vm.address is None or len(bridged) == len(nics):
         return

@@ -14,17 +14,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.ovn.addresses import sam
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.names import label
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    Machine,
-    attempt,
-    check_once,
-)
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import check_once
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, attempt
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import DnsPlan, NodePlan
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import vm_nics
 
 DOMAIN = "internal"  # reserved for private use by ICANN
 _ZONE = re.compile(r"([a-z0-9]([a-z0-9-]*[a-z0-9])?\.)+[a-z][a-z0-9-]*[a-z0-9]", re.IGNORECASE)
@@ -47,7 +43,7 @@ def zone_name(inventory: Inventory) -> str:
 
 def outside_addresses(vm: Machine, networks: VmNetworks) -> list[str]:
     """The addresses at which others reach a VM; none if the inventory does not have them."""
-    nics = vm_options.vm_nics(vm, networks)
+    nics = vm_nics(vm, networks)
     floating = next((nic["floating"] for nic in nics if nic["floating"]), None)
     known = (nic["address"] or nic["lease"] for nic in nics)
     found = floating or vm.address or next(filter(None, known), None)

@@ -32,7 +32,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Pro
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.pools import read_pools
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import macs, past
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import known_images
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import nic_names
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import nic_names
 
 # The address of each interface, by VM.
 Records: TypeAlias = dict[str, dict[str, str]]

@@ -30,7 +30,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.ovn.addresses import is_
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import existing_links, links_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, monitors
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import monitors
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import (
     DEFAULT_MTU,
     VmNetworks,
@@ -46,7 +47,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.protectio
     protected_interfaces,
     with_members_outside,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import vm_nics
 
 # Nodes that can run a router. Each sends a heartbeat to all others.
 GATEWAYS = 5
@@ -103,7 +104,7 @@ def plan_ports(inventory: Inventory, networks: VmNetworks) -> list[Object]:
             **{key: nic[key] for key in ("mac", "network", "groups")},
         }
         for vm in inventory.present()
-        for nic in vm_options.vm_nics(vm, networks)
+        for nic in vm_nics(vm, networks)
         if nic["isolated"]
     ]
 

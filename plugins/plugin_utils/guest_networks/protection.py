@@ -23,8 +23,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types impor
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import parse_groups
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import known_images
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import vm_nics
 
 KEPT = ("vm", "mac", "tap", "network", "groups", "isolated", "floating")
 
@@ -33,7 +33,7 @@ def protected_interfaces(inventory: Inventory, networks: VmNetworks) -> list[Obj
     """The VMs' interfaces with security groups, always in the same order. `addresses` are those that others see."""
     found = []
     for vm in inventory.present():
-        for number, nic in enumerate(vm_options.vm_nics(vm, networks)):
+        for number, nic in enumerate(vm_nics(vm, networks)):
             if nic["groups"]:
                 own = nic["floating"] or nic["address"] or nic["lease"] or (vm.address if number == 0 else None)
                 cidrs = networks[nic["network"]].cidrs if nic["isolated"] else []
@@ -49,7 +49,7 @@ def undeclared_interfaces(inventory: Inventory, networks: VmNetworks) -> Iterato
     nics = [nic for facts in seen for nic in facts.get("protected") or [] if nic["vm"] not in inventory.vms]
     if not nics:
         return
-    taken = {nic["mac"] for vm in inventory.present() for nic in vm_options.vm_nics(vm, networks)}
+    taken = {nic["mac"] for vm in inventory.present() for nic in vm_nics(vm, networks)}
     unknown = all(facts.get("images") is None for facts in seen)
     there = {image.partition("/")[2].rpartition(".")[0] for image in known_images(inventory)}
     there.update(homes(inventory))

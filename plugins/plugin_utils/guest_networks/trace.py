@@ -25,7 +25,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import nea
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import parse_groups, parse_port
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.plan import plan
 from ansible_collections.cairn.hci.plugins.plugin_utils.reports.guest_networks import rule_text
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import vm_nics
 
 OUTSIDE = "the outside network"
 
@@ -90,7 +90,7 @@ class Trace:
     def interfaces(self, name: str) -> Iterator[End]:
         """The interfaces of a VM, once for each family of addresses."""
         vm = self.inventory.vms[name]
-        for number, nic in enumerate(vm_options.vm_nics(vm, self.networks)):
+        for number, nic in enumerate(vm_nics(vm, self.networks)):
             known = [*self.leases.get(nic["mac"], []), nic["address"], nic["lease"], None if number else vm.address]
             address = next((str(one).partition("/")[0] for one in known if one), "an unknown address")
             router = self.inventory.isolated[nic["network"]].get("router") if nic["isolated"] else None

@@ -18,16 +18,15 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.capacity import spare_capacity
 from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import NodeRoom, VmNeeds
 from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.spare_capacity import Affinity
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import check_once
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
     Inventory,
     Machine,
     answers,
-    check_once,
-    is_remote,
     known,
-    monitors,
     or_none,
 )
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import is_remote, monitors
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha import domains, schedule, ups
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import (

@@ -13,13 +13,8 @@ from collections.abc import Iterator
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.crush import ROOT
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    Machine,
-    is_remote,
-    monitors,
-    or_none,
-)
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, or_none
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import is_remote, monitors
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.votes import indispensable
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import mark_is_enough, node_ids, watchdog

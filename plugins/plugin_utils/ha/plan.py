@@ -17,7 +17,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
 from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import NodeRoom
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, is_remote, monitors
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import is_remote, monitors
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import FencingPlan, HaPlan
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.votes import indispensable, spread_votes
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha import ups

@@ -13,7 +13,8 @@ from collections.abc import Collection, Iterator
 from ansible_collections.cairn.hci.plugins.module_utils import hours
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, monitors, or_none
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, or_none
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import monitors
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import node_ids, protected
 

@@ -27,7 +27,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import 
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.notations import mac_address
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.dns import dns_domain
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import nic_names
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import nic_names
 
 # The variables that decide what a VM takes of the nodes, of Ceph's pools, and of the pools of addresses.
 SHARE = (

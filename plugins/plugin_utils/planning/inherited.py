@@ -11,12 +11,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.cairn.hci.plugins.module_utils.osd.capacity import can_replace_nodes
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    answers,
-    cluster_exists,
-    monitors,
-)
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, answers, cluster_exists
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import monitors
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.nodes import check_clocks
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import known_images

@@ -23,13 +23,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import (
     networks,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.ceph import decide, decide_external
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    choose_speaker,
-    first_pool,
-    known,
-    monitors,
-)
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, first_pool, known
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import choose_speaker, monitors
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import (
     CephCluster,
     EtcdCluster,

@@ -30,6 +30,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import (
     syslog,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.ceph import check_external, check_strangers
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import check as check_inventory
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
     Inventory,
     attempt,
@@ -37,7 +38,6 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
     forget_doubles,
     known,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import check as check_inventory
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import Plan
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, Schema
@@ -70,6 +70,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm import (
     storage_vms,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.candidates import nodes_of_others
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import known_images, needed_images, wanted_images
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import Holders
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import base_name, base_versions
@@ -231,7 +232,7 @@ def plan(inventory: Inventory, among: dict[str, frozenset[str]], options: Option
     quotas.check(inventory, problems, only_warn=bool(other_work) and not options.restoring)
     kinds.check_devices(inventory, devices, problems)
     kinds.check_own_devices(inventory, problems)
-    holders = Holders(inventory.with_others(), vm_options.nodes_of_others(inventory, problems) | among, problems)
+    holders = Holders(inventory.with_others(), nodes_of_others(inventory, problems) | among, problems)
     pairs = Pairs(inventory.with_others(), holders, partial(node_rooms, inventory.with_others(), devices), problems)
     if not problems:
         kinds.check_room(inventory, holders.nodes, pairs.nodes, problems.warn if other_work else problems.add)

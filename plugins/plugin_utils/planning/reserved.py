@@ -21,7 +21,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types impor
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import macs
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import vm_nics
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import vm_nics
 
 TRUSTED = "network_trusted_vms"
 # The host in each notation of mon_host, and in the repository of backups on NFS.

@@ -36,15 +36,15 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import
     attempt,
     cluster_exists,
     homes,
-    monitors,
 )
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import monitors
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.checks import check_room
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
 from ansible_collections.cairn.hci.plugins.plugin_utils.services.plan import service_memory
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import storage_vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.backup import restic_memory
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.candidates import needs_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import settled_pairs, written_disks
 
 # Nodes with no more memory are for trying things out.
@@ -134,9 +134,9 @@ class Room:
         sleepers = {name for name, node in self.inventory.nodes.items() if node.get("ha_sleep")}
         awake = {nodes: nodes - sleepers for nodes in set(self.among.values())}
         needs = (
-            vm_options.needs_of(vms[name], places[name], nodes, False)
+            needs_of(vms[name], places[name], nodes, False)
             if name in self.free
-            else vm_options.needs_of(vms[name], places[name], awake[nodes])
+            else needs_of(vms[name], places[name], awake[nodes])
             for name, nodes in self.among.items()
         )
         return [replace(vm, tied=True) if vm.name in tied else vm for vm in needs]
@@ -184,7 +184,7 @@ class Room:
 
         if not self.real:
             return among
-        needs = (vm_options.needs_of(self.inventory.vms[name], {}, nodes) for name, nodes in among.items())
+        needs = (needs_of(self.inventory.vms[name], {}, nodes) for name, nodes in among.items())
         return {vm.name: large_enough(among[vm.name], vm.memory) for vm in needs}
 
     def is_small(self) -> bool:

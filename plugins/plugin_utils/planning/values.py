@@ -15,7 +15,8 @@ from collections.abc import Iterator
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import flavours, new_vms
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import NAME_IT, Inventory, Machine
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import NAME_IT
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.internals.parsers import SECTIONS

@@ -18,7 +18,8 @@ from typing import Any, NamedTuple
 
 import yaml
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import CLUSTER_WIDE, or_none
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import CLUSTER_WIDE
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import or_none
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import new_name
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import AMERICAN, PREFIXES, Problems, Schema, slip
 from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import extra_variables

@@ -22,13 +22,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import 
     skip_part,
     skipped,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    Machine,
-    default_pool,
-    is_remote,
-    known,
-)
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, default_pool, known
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import is_remote
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.receivers import receivers as declared_receivers
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import store_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.selftest.networks import guest_networks, storage_network

@@ -18,13 +18,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.services.cib import GATEWAYS
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import addresses
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    NODE_NAME,
-    Inventory,
-    Machine,
-    attempt,
-    check_once,
-)
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import NODE_NAME, check_once
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, attempt
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip, notations
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest
 from ansible_collections.cairn.hci.plugins.plugin_utils.services import plan as services

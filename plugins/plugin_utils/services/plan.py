@@ -12,12 +12,8 @@ import zlib
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, given
 from ansible_collections.cairn.hci.plugins.module_utils.services.cib import GATEWAYS
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    answers,
-    first_pool,
-    monitors,
-)
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, answers, first_pool
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import monitors
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import ServicesPlan
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import notations
 from ansible_collections.cairn.hci.plugins.plugin_utils.services.clients import (

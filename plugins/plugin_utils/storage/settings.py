@@ -19,12 +19,12 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import
     shares_storage_network,
     storage_interface,
 )
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import check_once
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
     Inventory,
     Machine,
     answers,
     attempt,
-    check_once,
     or_none,
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems

@@ -25,7 +25,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run, is
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.vms import NAME
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.vmware import read_mapping
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import steps
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import is_harmless, nic_names
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import nic_names
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import is_harmless
 
 # They name nodes or VMs of one cluster.
 BOUND = ("vm_nodes", "vm_prefer", "vm_pair", "vm_start_after")

@@ -48,6 +48,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import (
 )
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.hardware import Hardware
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import local_pools, paired_pools
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import vm_nics
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import BACKUP, origin
 
 SNAPSHOT = "base"
@@ -238,7 +239,7 @@ class VmPlan:
             return [{"name": vm.name, "state": "absent"}] if is_noted else []
         names = [disk["name"] for disk in vm_disks(vm, self.inventory)]
         names += [image["name"].rpartition(".")[2] for image in self.states(vm)]
-        nics = vm_options.vm_nics(vm, self.networks)
+        nics = vm_nics(vm, self.networks)
         addresses = [one.partition("/")[0] for nic in nics for one in (nic["address"], nic["floating"]) if one]
         return past.record_change(vm.name, names, addresses, self.inventory)
 
@@ -317,7 +318,7 @@ class VmPlan:
             "pool": self.pool,
             "user_data": user_data,
             "meta_data": cloud_init.meta_data(vm),
-            "network_config": cloud_init.network_config(vm_options.vm_nics(vm, self.networks)),
+            "network_config": cloud_init.network_config(vm_nics(vm, self.networks)),
         }
 
     def storage_vm(self, vm: Machine) -> StorageVmPlan:
@@ -337,7 +338,7 @@ class VmPlan:
         }
         return {
             "node": node.name,
-            "address": storage_vms.storage_address(vm, node, vm_options.vm_nics(vm, self.networks)),
+            "address": storage_vms.storage_address(vm, node, vm_nics(vm, self.networks)),
             "devices": [device["path"] for device in chosen],
             "shutdown_timeout": vm.get("vm_shutdown_timeout"),
             # The disk of an existing VM is enlarged through its domain.
@@ -450,7 +451,7 @@ class VmPlan:
                     model=nic["model"],
                     link=nic["link"],
                 )
-                for nic in vm_options.vm_nics(vm, self.networks)
+                for nic in vm_nics(vm, self.networks)
             ],
             usb_devices=vm.get("vm_usb_devices"),
             pci_devices=self.inventory.vm_devices.get(vm.name, []),

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, check_names
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import check_names
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 
 from tests.unit.programs import ROOT

@@ -13,7 +13,8 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, check_names
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import check_names
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.specs import schema
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning import preflight, values
