@@ -398,7 +398,7 @@ first:
   - {what: the syslog server, run: [test-servers], paths: ["roles/base/*/{*syslog*,journal.yml}", manager/cairn/server/audit]}
   - {what: Grafana, run: ["test-manager:grafana"], paths: ["roles/monitoring/*/grafana*", "manager/cairn/server/{monitoring,web/pages}/grafana.py"]}
   - {what: the console, run: [console], paths: ["manager/cairn/server/{web,forward,peers}"]}
-  - {what: the API, run: [test-api], paths: ["manager/cairn/{server/api,server/access,models.py}"]}
+  - {what: the API, run: [test-api], paths: ["manager/cairn/{server/api,server/access,models}"]}
   - {what: the command line, run: ["test-manager:manager"], paths: ["manager/cairn/{cli,client.py}"]}
   - what: the manager
     run: [test-day]

@@ -1,6 +1,6 @@
 ---
 # What an operator does: each playbook with its questions. The manager's forms and API, the command `cairn`, AWX's job templates and the
-# page docs/handbook/playbooks.md are made from this file. Its fields are those of Verb and Question in manager/cairn/models.py.
+# page docs/handbook/playbooks.md are made from this file. Its fields are those of Verb and Question in manager/cairn/models/runs.py.
 verbs:
   - name: power
     title: Start, stop, pause or restart VMs

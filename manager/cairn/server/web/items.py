@@ -13,7 +13,7 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.way import is_inside
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import nic_names
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import nic_names
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.positions import disk_names
 
 from cairn.errors import Refused

@@ -12,7 +12,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.names import PROOF
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.way import THROUGH_NODES, is_inside, way
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import nic_names
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import nic_names
 
 from cairn.models import Disk, Nic, Vm, VmState
 from cairn.server.cluster.news.domains import Definition, Domain, waits
