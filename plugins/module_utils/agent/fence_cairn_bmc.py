@@ -4,9 +4,9 @@
 """Fence agent: power a node off and on through its BMC, even a slow one.
 
 No VM waits for a BMC that its safety doesn't need. If the fence at the storage is enough (`optional`), a child process
-switches the node off, while this agent fails at once and the next level fences the node. If that level is a watchdog,
-the agent only fails at once for a BMC that fence_cairn_storage has just asked in vain. Pacemaker's timeout, too, ends
-only this process, and not the child. A server that is still booting is left on.
+switches the node off, and this agent succeeds at once: Pacemaker only calls it after that fence. If the next level is a
+watchdog, the agent fails at once for a BMC that has just not answered fence_cairn_storage. Pacemaker's timeout, too,
+ends only this process, and not the child. A server that is still booting is left on.
 
 A node whose BMC has just said that it is off can't have been given a VM since. It is not switched off again, unless
 only the switch makes it harmless: a BMC can be wrong.
@@ -294,8 +294,10 @@ def fence(given: dict[str, str]) -> int:
     advised = "" if optional else advice(given)
     if optional or advised:
         apart(lambda: on(given) if (advised or advice(given)) == "booting" else off(given, None))
-        why = {"booting": "the node seems to be booting", "dead": "the BMC does not answer"}
-        print(f"{why.get(advised, 'nobody waits for the BMC')}; the next level fences the node", file=sys.stderr)
+        if optional:
+            return 0
+        why = "the node seems to be booting" if advised == "booting" else "the BMC does not answer"
+        print(f"{why}; the next level fences the node", file=sys.stderr)
         return FAILED
     caller = os.getpid()
     return os.waitstatus_to_exitcode(os.waitpid(apart(lambda: off(given, caller)), 0)[1])

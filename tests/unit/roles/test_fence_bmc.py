@@ -85,8 +85,7 @@ def test_only_a_harmless_node_that_has_just_been_off_is_not_switched_off(agent, 
     monkeypatch.setattr(agent, "OFF_SECONDS", case.seconds)
     for bmc.state in case.states:
         agent.act({"plug": case.node}, "status")
-    status = os.waitpid(begin(agent, "off", optional=case.optional), 0)[1]
-    assert (status == 0) == (skipped or case.optional == "0"), "otherwise, the next level fences the node"
+    assert os.waitpid(begin(agent, "off", optional=case.optional), 0)[1] == 0
     assert wait(lambda: bmc.asked()[-2:] == ["on", "status"], SECONDS, pause=0.01)
     assert ("off" not in bmc.asked()) == skipped
 
@@ -173,7 +172,7 @@ def test_a_bmc_that_only_obeys_administrators(agent: ModuleType, tmp_path: Path,
 def test_nobody_waits_for_a_bmc_if_the_node_is_harmless(agent, tmp_path, monkeypatch):
     bmc = Bmc(tmp_path / "log")
     monkeypatch.setattr(agent, "ask", bmc)
-    assert os.waitstatus_to_exitcode(os.waitpid(begin(agent, "off", optional="1"), 0)[1]) == agent.FAILED
+    assert os.waitpid(begin(agent, "off", optional="1"), 0)[1] == 0
     assert bmc.asked() in ([], ["off"])
     bmc.ready.touch()
     assert wait(lambda: bmc.asked() == ["off", "status", "on", "status"], SECONDS, pause=0.01)
@@ -235,7 +234,7 @@ def test_a_power_off_that_outlasts_the_time_is_followed_by_on(agent, tmp_path, m
 
     monkeypatch.setattr(agent, "ask", powering_off)
     monkeypatch.setattr(agent, "PAUSE", {"off": 0.2, "on": 0.01})
-    assert os.waitpid(begin(agent, "off", patience="0.1", **given), 0)[1] != 0
+    assert (os.waitpid(begin(agent, "off", patience="0.1", **given), 0)[1] == 0) == ("optional" in given)
     assert wait(lambda: bmc.asked().count("status") > 3, SECONDS, pause=0.01)
     assert "on" not in bmc.asked()
     over.touch()

@@ -192,10 +192,12 @@ class Pacemaker:
 
     def fence(self, node):
         """Try the levels. Nothing withdraws a fence, not even the return of the node."""
-        for level in self.cluster.ha["levels"][node.name]:
+        levels = self.cluster.ha["levels"][node.name]
+        for level in levels:
             if all(self.use(device, "off" if len(level) > 1 else "reboot", node) for device in level):
                 self.cluster.log(f"{node.name} is fenced by {level}")
-                self.cluster.require("bmc" not in level[-1] or not node.guests, f"{node.name} is not off")
+                must_be_off = "bmc" in level[-1] and ["fence-storage"] not in levels
+                self.cluster.require(not (must_be_off and node.guests), f"{node.name} is not off")
                 self.places |= {vm: None for vm, place in self.places.items() if place is node}
                 self.expected.discard(node)
                 if node in self.joined:

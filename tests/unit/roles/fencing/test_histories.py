@@ -106,6 +106,7 @@ def returning(cluster):
     node = [cluster.random.choice(cluster.nodes)]
     others = [one for one in cluster.nodes if one not in node]
     cluster.play([(1, "power", node, 1), (25, "power", others[:1], 1), (cluster.draw(45, 60), "silence", node, 18)])
+    cluster.require("switched off" in cluster.happened, "the node is left on")
 
 
 def idle(cluster):
@@ -191,11 +192,12 @@ MUTATIONS = [
     ("silence", "seen.since + RETURN, moved + REJOIN", "moved + REJOIN", pauses, "usual", "after a pause"),
     ("silence", "if self.power.off() and", "if False and", loss, "usual", "more than 5 s"),
     ("unpowered", 'elect_away_from(self._nodes[name]["osds"])', "pass", loss, "usual", "wait too long"),
-    ("fence_cairn_bmc", "< OFF_SECONDS", "< 500", returning, "usual", "is not off"),
+    ("fence_cairn_bmc", "< OFF_SECONDS", "< 500", returning, "usual", "left on"),
     ("epochs", "epoch is None or epoch != self._epoch", "self._answer is None", anything, "no BMC", "can be reached"),
     ("epochs", "epoch is None or epoch != self._epoch", "True", idle, "usual", "log grows"),
     ("guard", "bypass(unexpected(lost))", "pass", loss, "usual", "disks wait"),
     ("silence", "unseen or self.power.dead()", "unseen", dead_or_slow, "watchdog", "the failover takes"),
+    ("fence_cairn_bmc", 'given.get("optional") == "1"', "True", dead_or_slow, "watchdog", "is not off"),
     ("fence_cairn_bmc", "if optional or advised:", "if advised:", dead_or_slow, "usual", "the failover takes"),
     ("fence_cairn_bmc", 'advice(given)) == "booting"', "advice(given)) is None", power_cut, "usual", "while it boots"),
 ]
