@@ -139,9 +139,12 @@
   any_errors_fatal: true
   max_fail_percentage: 0
   vars_files: [node/vars.yml]
+  vars:
+    _powered_vms: [] # A VM that somebody has shut down stays off.
   roles:
     # Only now, because VMs keep a CPU that suits the node as long as Pacemaker knows it.
-    - cairn.hci.vm
+    - role: cairn.hci.vm
+      _vm_predicts: "{{ ansible_check_mode }}"
     - cairn.hci.services
     - cairn.hci.verify
   post_tasks:

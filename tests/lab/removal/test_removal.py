@@ -55,6 +55,13 @@ def test_a_removal_that_would_lose_data_is_refused(site, cluster):
     site.succeed("site")
 
 
+def test_a_removal_starts_no_vm_that_was_shut_down(site):
+    site.succeed("vm/power", vms="web1", power="powered_off")
+    assert "web1 starts." in site.succeed("site", "--check")
+    assert "web1 starts." not in site.succeed("remove_node", "--check", node="node5")
+    site.succeed("vm/power", vms="web1", power="running")
+
+
 @pytest.mark.number(25)
 def test_a_living_node_is_removed(site, record_property):
     def remove():
