@@ -13,8 +13,8 @@ from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import HOST, INDEX_SECONDS, Restic
 from ansible_collections.cairn.hci.plugins.module_utils.command import output, run
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import registry
 from ansible_collections.cairn.hci.plugins.module_utils.node.managed import POOL_ADDRESSES
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store

@@ -36,6 +36,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
     explained,
     unless_gone,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.migration_progress import progress_line
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
 from ansible_collections.cairn.hci.plugins.module_utils.look.health import interrupted_work
 from ansible_collections.cairn.hci.plugins.module_utils.look.pacemaker import state
@@ -265,7 +266,7 @@ def status(_given: Namespace) -> Answer:
         [f"VMs      {running} of {len(vms)} run", f"Storage  {storage['health']}"],
         node_lines(nodes),
         table("Pool,Kind,Node,Size,Free", map(pool_cells, pools)) if pools else [],
-        [progress.progress_line(vm, one) for vm, one in sorted(moving.items())],
+        [progress_line(vm, one) for vm, one in sorted(moving.items())],
         task_lines(doing) if doing else [],
     ]
     data = {"problems": problems, "quorum": picture.ha.get("quorum"), "storage": storage["health"], "nodes": nodes}

@@ -18,9 +18,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import exter
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.progress import copying
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.health.backups import backup_state
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.registry import interfaces
 from ansible_collections.cairn.hci.plugins.module_utils.osd import create as osd_create
 from ansible_collections.cairn.hci.plugins.module_utils.osd.capacity import irreplaceable_nodes
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.registry import interfaces
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import lock as rbd_lock
 from ansible_collections.cairn.hci.plugins.module_utils.rbd import report as rbd_report
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object

@@ -10,8 +10,8 @@ from __future__ import annotations
 
 import json
 
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.registry import interfaces
 from ansible_collections.cairn.hci.plugins.module_utils.look.ceph import NO_CLUSTER
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.registry import interfaces
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ADDRESSES, HELD
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored.table import Table
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError

@@ -14,6 +14,7 @@ from contextlib import closing, suppress
 
 from ansible_collections.cairn.hci.plugins.module_utils.calls import failure
 from ansible_collections.cairn.hci.plugins.module_utils.command import output
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.migration_progress import progress_line
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, cli, moves, progress, underway
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.migration import Migrations
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.scope import Scope
@@ -36,7 +37,7 @@ class Waiter:
     def _each(self, lines: list[str]) -> None:
         lasting = [line for line in lines if line not in self.watch.passing]
         self.lines += lasting
-        moving = [progress.progress_line(vm, one) for vm, one in sorted(self.watch.migrations.items())]
+        moving = [progress_line(vm, one) for vm, one in sorted(self.watch.migrations.items())]
         # There is always a line, because only that shows whether the caller is still there.
         for line in [*lasting, *moving] or ["Waits for Pacemaker."]:
             tell(line)

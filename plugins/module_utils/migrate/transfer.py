@@ -35,6 +35,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
     explained,
     unless_gone,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.migration_progress import HANGING
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.pull import end_backup
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.release import (
     RESUME,
@@ -48,7 +49,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.migrate.ports import por
 from ansible_collections.cairn.hci.plugins.module_utils.network import evpn
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim, confirm
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.progress import HANGING
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent
 

@@ -15,6 +15,7 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import registry
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.point import (
     has_demotion,
     is_given,
@@ -31,7 +32,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import (
     record_text,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.operations import identities
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.volume import go_back
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import DEFINITION, ROLLED_BACK
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, open_image

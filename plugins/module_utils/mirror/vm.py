@@ -16,6 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.basics import lock_holde
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.formats import UnknownFormat
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import registry
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.guard import ANSWERS, contact, remember_contact
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.point import has_demotion, taken_at
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.promote import NOTES, Promotion, discard_disk
@@ -31,7 +32,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.sender import INV
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.site import SECONDS, OtherSite, load_settings, other_site
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsFirst
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, RbdResource, open_image
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephStore

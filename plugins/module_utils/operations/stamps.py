@@ -21,6 +21,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.store.interface import S
 
 TABLE = "cairn.stamps"
 SETTINGS, POWER = "settings", "power"
+# A stamp beside that of the power: the same wish has it if it leaves the VM on.
+ON = "on"
 # A stamp that lies further in the future comes from a wrong clock, and would keep all runs away.
 SKEW_SECONDS = 60.0
 # For a power-off, which must work without Ceph.
@@ -48,6 +50,13 @@ def newer(store: Store, wish: Wish, part: str, vms: Collection[str] | None) -> d
     """Return those of `vms` (None: all) whose SETTINGS or POWER somebody has wanted later, each with that wish."""
     keys = None if vms is None else {f"{vm}/{part}" for vm in vms}
     return _newer({} if keys == set() else store.read(TABLE, keys), wish, part)
+
+
+def switched_off(store: Store, wish: Wish, vms: Collection[str]) -> dict[str, Wish]:
+    """Return the VMs that somebody has wanted off since a wish, and nobody on again."""
+    found = newer(store, wish, POWER, vms)
+    on = newer(store, wish, ON, found)
+    return {vm: one for vm, one in found.items() if on.get(vm) != one}
 
 
 def _newer(found: Mapping[str, Object], wish: Wish, part: str) -> dict[str, Wish]:

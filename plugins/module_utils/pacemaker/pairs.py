@@ -24,21 +24,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import (
 )
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.placement import HINT
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Copies
-from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage, recorded_copies
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
 
 # Whoever has the lock longer is left to it; the next round tries again.
 LOCK_SECONDS = 5
-
-
-def recorded(storage: Storage) -> dict[str, Copies]:
-    """Return the copies of each VM in this node's mirrored pools. A current node is so in all of them."""
-    found: dict[str, Copies] = {}
-    for pool in (pool for pool in sorted(storage.declared) if storage.can(pool).paired):
-        for vm, copies in storage[pool].pairs().items():
-            first = found.setdefault(vm, copies)
-            found[vm] = Copies(first.pair, first.owner, tuple(one for one in first.current if one in copies.current))
-    return found
 
 
 def constraints(vm: str, copies: Copies, running: str | None) -> Iterator[Element]:
@@ -73,7 +63,7 @@ def following(cib: Element, records: Mapping[str, Copies], at: Mapping[str, str]
 
 def copy_blockers(down: Set[str], at: Mapping[str, str]) -> Iterator[str]:
     """Yield a sentence for each VM that runs on another node, but has no current copy without these nodes."""
-    for vm, copies in sorted(recorded(Storage()).items()):
+    for vm, copies in sorted(recorded_copies(Storage()).items()):
         if vm in at and at[vm] not in down and down >= {*copies.current}:
             yield (
                 f"{vm}, on {at[vm]}, has its only current copy on {' and '.join(copies.current)}; wait until the other "
@@ -84,11 +74,11 @@ def copy_blockers(down: Set[str], at: Mapping[str, str]) -> Iterator[str]:
 def follow() -> None:
     """Bring the constraints of all VMs up to date. Any node may call it at any time; usually it only reads."""
     storage, cib = Storage(), cli.query()
-    if not cli.is_ready(cib) or following(cib, recorded(storage), {}) is cib:
+    if not cli.is_ready(cib) or following(cib, recorded_copies(storage), {}) is cib:
         return
     with open_store() as store:
         if store is None:
             return
         # The records are read again under the lock, so that older ones never replace what newer ones have led to.
         with store.lock("constraints", LOCK_SECONDS):
-            cli.amend(lambda now: following(now, recorded(storage), where_running(cli.monitor())))
+            cli.amend(lambda now: following(now, recorded_copies(storage), where_running(cli.monitor())))

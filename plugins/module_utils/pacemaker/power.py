@@ -55,15 +55,6 @@ AGAIN = {"restarted", "from_cd"}
 OFF = {"stopped", "powered_off", *AGAIN}
 # All others are a START.
 OPERATIONS = {"stopped": Operation.STOP, "powered_off": Operation.POWER_OFF}
-# A stamp beside that of the power: the same wish has it if it leaves the VM on.
-ON = "on"
-
-
-def switched_off(store: Store, wish: stamps.Wish, vms: Collection[str]) -> dict[str, stamps.Wish]:
-    """Return the VMs that somebody has wanted off since a wish, and nobody on again."""
-    found = stamps.newer(store, wish, stamps.POWER, vms)
-    on = stamps.newer(store, wish, ON, found)
-    return {vm: one for vm, one in found.items() if on.get(vm) != one}
 
 
 class PoweredVms(ClaimsFirst):
@@ -109,7 +100,7 @@ class PoweredVms(ClaimsFirst):
             self.claims.enter_context(claim(urgent, by=by, needs_store=False))
             self.wish = stamps.Wish(as_of=step) if step else run or stamps.Wish(by)
             if not step:
-                stamps.stamp(self.store, self.wish, ON, on)
+                stamps.stamp(self.store, self.wish, stamps.ON, on)
                 stamps.stamp(self.store, self.wish, stamps.POWER, vms)
         except StoreSilent as error:
             warn(f"{', '.join(vms)}: going on without a claim. {error}")
@@ -122,7 +113,7 @@ class PoweredVms(ClaimsFirst):
         """Return the VMs that somebody has switched off since this request, and warn of them."""
         found = {}
         with suppress(StoreSilent):
-            found = switched_off(self.store, self.wish, names) if self.store else {}
+            found = stamps.switched_off(self.store, self.wish, names) if self.store else {}
         for name, wish in sorted(found.items()):
             warn(f"{name} is not started, because it was switched off {wish.describe()}.")
         return set(found)

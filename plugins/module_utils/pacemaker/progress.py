@@ -12,12 +12,12 @@ import re
 from collections.abc import Iterator, Mapping
 from xml.etree.ElementTree import Element
 
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.migration_progress import HANGING, progress_line
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import VM, resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_migrations import PENDING, has_service
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.scope import Scope
 from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
 
 # Pacemaker keeps the last failure of a resource on a node and, separately, its last migration, failed or not.
 HISTORY = re.compile(rf"{VM}(.+)_(last_failure|migrate_to|migrate_from)_0")
@@ -25,8 +25,6 @@ OPERATION = re.compile(rf"{VM}(\S+?)_(?:migrate_to|migrate_from|reload-agent|[a-
 MIGRATIONS = {"migrate_to", "migrate_from"}
 # How the keys of failures begin that the service reports: the VM stays, or restarts because the inventory allows it.
 STAYS, RESTARTS = "stays ", "restarts "
-# The state of a migration that libvirt neither continues nor ends.
-HANGING = "hanging"
 # Pacemaker needs a moment to notice a change, so it must be idle twice in a row.
 LOOKS = 2
 # Seconds between two lines about the progress of a copy, and that a node has to notice a request.
@@ -93,20 +91,6 @@ def failure_sentence(vm: str, failure: Object) -> str:
     """Describe a migration that has failed."""
     then = "It is restarted on another node." if failure["restart"] else f"It stays on {failure['node']}."
     return f"{vm} did not migrate to {failure['to']}: {failure['why'].rstrip('.')}. {then}"
-
-
-def progress_line(vm: str, one: Object) -> str:
-    """Describe a migration. Each pass after the first sends what the guest has changed meanwhile."""
-    if not one.get("total"):
-        state = f"waits for {one['waits']}" if one.get("waits") else one["state"]
-        return f"{vm}: migrating from {one['node']} to {one['to'] or 'another node'}, {state}"
-    percent = 100 * (one["total"] - one["remaining"]) // one["total"]
-    parts = [f"{percent} % of {one['total'] // MIB} MiB", f"{one['rate'] / MIB:.0f} MiB/s"]
-    if one["passes"] > 1:
-        parts += [f"pass {one['passes']}", f"may pause for {one['pause_ms']} ms"]
-    if one["throttle"]:
-        parts.append(f"slowed down by {one['throttle']} %")
-    return f"{vm}: migrating from {one['node']} to {one['to']}, {', '.join(parts)}"
 
 
 def is_migration(failure: str) -> bool:

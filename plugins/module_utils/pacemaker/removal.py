@@ -8,8 +8,9 @@ Private to the collection. Programs on the nodes use it without Ansible.
 
 from __future__ import annotations
 
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import registry
 from ansible_collections.cairn.hci.plugins.module_utils.operations import work
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, registry
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
 

@@ -25,6 +25,7 @@ from typing import Any, TypeAlias
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.balance.placement import ChosenNode
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import registry
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import is_arriving
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import connect_to, explained, unless_gone
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import (
@@ -54,7 +55,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
     moves,
     outcome,
     placement,
-    registry,
     removal,
     waves,
 )
@@ -67,7 +67,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import (
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_migrations import keep_overrides
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_owners import our_elements
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import constraints_with, fill_in, vm_elements
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.power import switched_off as turned_off
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, warn
 from ansible_collections.cairn.hci.plugins.module_utils.store import opener
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
@@ -506,7 +505,7 @@ class Vms(Domains):
         """Return the VMs that somebody has switched off since this began."""
         with open_store() as store:
             wish = replace(WISH.get() or stamps.Wish(), as_of=self.since)
-            return set(turned_off(store, wish, names)) if store else set()
+            return set(stamps.switched_off(store, wish, names)) if store else set()
 
     def finish(self, kept: list[Object], *, placed: bool) -> None:
         """Do what needs the VMs to run."""

@@ -32,7 +32,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.local.pool import 
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.pool import MirroredPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.nfs.pool import NfsPool
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Elsewhere, Pool, PoolSilent, Volume
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Copies, Elsewhere, Pool, PoolSilent, Volume
 from ansible_collections.cairn.hci.plugins.module_utils.pools.san.pool import SanPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored.pool import StoredPool
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
@@ -282,3 +282,13 @@ class StorageResource(Resource):
     def close(self) -> None:
         """Disconnect."""
         self.storage.close()
+
+
+def recorded_copies(storage: Storage) -> dict[str, Copies]:
+    """Return the copies of each VM in this node's mirrored pools. A current node is so in all of them."""
+    found: dict[str, Copies] = {}
+    for pool in (pool for pool in sorted(storage.declared) if storage.can(pool).paired):
+        for vm, copies in storage[pool].pairs().items():
+            first = found.setdefault(vm, copies)
+            found[vm] = Copies(first.pair, first.owner, tuple(one for one in first.current if one in copies.current))
+    return found

@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import running_domain
 from ansible_collections.cairn.hci.plugins.module_utils.command import output, wait
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import registry
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import admit, is_arriving, should_run
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import (
     binding,
@@ -26,7 +27,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations import custod
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import IN, Move, Stage
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, registry
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
 from ansible_collections.cairn.hci.plugins.module_utils.pools.copying import BUSY_SECONDS
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import UNFINISHED, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, VolumeBusy

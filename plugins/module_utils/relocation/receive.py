@@ -19,7 +19,7 @@ from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils import library
 from ansible_collections.cairn.hci.plugins.module_utils.command import output, run, wait
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt import cpu
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import cpu, registry
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import connect, explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.domain import capabilities_of
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import to_dict
@@ -29,7 +29,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations import custod
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import IN, OUT, Move, Stage
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, registry
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import mebibytes
 from ansible_collections.cairn.hci.plugins.module_utils.pools.copying import unfinished
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.pool import whole_extents

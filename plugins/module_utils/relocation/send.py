@@ -17,9 +17,10 @@ from threading import Thread
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import running_domain
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt import cpu
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import cpu, registry
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, connect, explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import disks_of
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.migration_progress import progress_line
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.copies import retry_start
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.service import settings_for
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.transfer import LOCAL
@@ -27,7 +28,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations import custod
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import IN, OUT, Move, Stage
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_power, cli, moves, progress, registry
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_power, cli, moves
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ADDRESSES, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.relocation import declaration, machine, tunnel
@@ -158,7 +159,7 @@ class Source:
         while thread.is_alive():
             shown = {"node": ticket.origin, "to": ticket.target, "state": one.state(), "waits": one.waits}
             try:
-                tell(progress.progress_line(self.vm, shown | one.pace.progress))
+                tell(progress_line(self.vm, shown | one.pace.progress))
             except OSError:
                 one.cancel("the run has ended")
             thread.join(REPORT_SECONDS)

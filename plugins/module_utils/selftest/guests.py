@@ -14,6 +14,7 @@ from functools import cached_property
 from typing import Any, NamedTuple
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import registry
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import CONNECTION as LIBVIRT
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.domain import Domains
@@ -21,7 +22,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import s
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import AUTOSTART, DOMAIN, PLACEMENT, STORAGE
 from ansible_collections.cairn.hci.plugins.module_utils.module import argument_spec
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import BRIDGE, port_name
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, registry
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import Wanted
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.vm import COMMON, Vms
 from ansible_collections.cairn.hci.plugins.module_utils.pools.parts import Seeds

@@ -13,9 +13,8 @@ from contextlib import contextmanager, suppress
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.health.etcd import etcd_problems
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.pairs import recorded
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import PoolSilent, VolumeBusy
-from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage, recorded_copies
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.selftest import ceph
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import Fault, failed, held
@@ -53,7 +52,7 @@ def check_etcd() -> Object:
 
 def with_one_copy(storage: Storage) -> list[str]:
     """Return the VMs that lack a current copy. What interrupted runs have left doesn't count."""
-    found = recorded(storage).items()
+    found = recorded_copies(storage).items()
     return sorted(vm for vm, one in found if len(one.current) < len(one.pair) and not mark.GUEST.fullmatch(vm))
 
 
@@ -79,7 +78,7 @@ def await_return(storage: Storage, node: str) -> Fault | None:
 
     def caught_up() -> bool:
         with suppress(PoolSilent):
-            return not any(node in one.pair and node not in one.current for one in recorded(storage).values())
+            return not any(node in one.pair and node not in one.current for one in recorded_copies(storage).values())
         return False
 
     if has_ceph() and not wait(lambda: ceph.has_osds(storage, node), BACK_SECONDS, pause=2):

@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree as ET
 
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import registry
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import is_arriving
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import (
     binding,
@@ -25,7 +26,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
     connect_to,
     explained,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, registry
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.places import variables_of, volume_of
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import UNREACHABLE, Elsewhere, Unsupported

@@ -13,6 +13,7 @@ import json
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.image.iso import instance_id
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import registry
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import nics_of
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac, own_tap, spare_mac
@@ -20,9 +21,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations import record
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import WISH, ClaimsFirst
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, registry
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.power import switched_off
 from ansible_collections.cairn.hci.plugins.module_utils.pools.creation import require_node
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, INSTANCE, RECORD, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.places import renamed_place, volume_at
@@ -84,7 +84,7 @@ def renamed_definition(text: str, old: str, new: str) -> str:
 def pass_stamps_on(store: Store, old: str, new: str, since: float) -> None:
     """Keep older runs from creating the VM again under its old name, and from starting it if it was switched off."""
     stamps.stamp(store, WISH.get() or stamps.Wish(), stamps.SETTINGS, [old])
-    for wish in switched_off(store, stamps.Wish(as_of=since), [old]).values():
+    for wish in stamps.switched_off(store, stamps.Wish(as_of=since), [old]).values():
         stamps.stamp(store, wish, stamps.POWER, [new])
 
 

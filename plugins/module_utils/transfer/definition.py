@@ -19,6 +19,7 @@ from typing import Any
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import registry
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import end_switch
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.elements import child
@@ -26,7 +27,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import put_io, put_source
 from ansible_collections.cairn.hci.plugins.module_utils.operations import work
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import DIRECT
 from ansible_collections.cairn.hci.plugins.module_utils.pools.creation import discard, require_node
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import DEFINITION, ORIGIN, RECORD, split

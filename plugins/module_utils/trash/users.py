@@ -15,8 +15,8 @@ from dataclasses import dataclass, field
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.base_images import images
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import registry
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, explained, unless_gone
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import IMAGE_FILES
 from ansible_collections.cairn.hci.plugins.module_utils.pools.places import volume_of
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage

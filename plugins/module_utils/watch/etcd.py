@@ -10,7 +10,7 @@ import time
 from contextlib import suppress
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup import records
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import registry
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import TRASHED
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored import table
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored.pool import StoredPool

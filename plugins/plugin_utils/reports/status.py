@@ -28,9 +28,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.health.pools import (
 )
 from ansible_collections.cairn.hci.plugins.module_utils.health.vms import domain_problems
 from ansible_collections.cairn.hci.plugins.module_utils.health.work import work_problems
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.migration_progress import progress_line
 from ansible_collections.cairn.hci.plugins.module_utils.node.causes import merged
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import SERVICE, resource_id
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.progress import progress_line
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.sleep import OUT
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import aligned, human

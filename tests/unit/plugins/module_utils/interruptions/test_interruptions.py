@@ -19,11 +19,10 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.agent import settle, settlers
 from ansible_collections.cairn.hci.plugins.module_utils.backup.job import VmBackup
 from ansible_collections.cairn.hci.plugins.module_utils.health.work import work_problems
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt import arrival
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import arrival, registry
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claims, identities, work
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import on_behalf_of
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import DEFINITION, HELD, RECORD, TRASHED, UNFINISHED
 from ansible_collections.cairn.hci.plugins.module_utils.pools.places import place_of
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import PoolSilent, VolumeBusy

@@ -8,8 +8,7 @@ from typing import Any
 from xml.etree.ElementTree import fromstring
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt import report
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import registry, report
 
 libvirt = pytest.importorskip("libvirt")
 

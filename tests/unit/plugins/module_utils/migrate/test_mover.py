@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.migration_progress import HANGING
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import journal, mover
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, moves, progress, underway
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import DRAINING, merge
@@ -152,7 +153,7 @@ def test_a_node_without_quorum_does_not_name_the_lost_one(world):
 
 def test_a_run_gives_up_on_a_libvirt_that_hangs(world):
     world.ask(a="node2")
-    world.mover.transfers["a"].state = lambda: progress.HANGING
+    world.mover.transfers["a"].state = lambda: HANGING
     world.step()
     watch = progress.Watch(0)
     watch.see(underway.look(0), 1)

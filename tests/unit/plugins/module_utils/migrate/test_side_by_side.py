@@ -12,6 +12,7 @@ import pytest
 from ansible_collections.cairn.hci.plugins.action import settle
 from ansible_collections.cairn.hci.plugins.module_utils import resource
 from ansible_collections.cairn.hci.plugins.module_utils.command import CommandFailed
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.migration_progress import progress_line
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import call, mover, service
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.turns import View
 from ansible_collections.cairn.hci.plugins.module_utils.node import lock
@@ -263,7 +264,7 @@ def test_a_wait_is_shown_and_is_not_stuck(world):
     assert [watch.see(underway.look(0), now) for now in (1, 2, 5000)] == [[line], [], [line]]
     assert (watch.waited(5001), watch.is_over(), watch.passing) == (1, False, [line])
     shown = underway.at_present(world.query(), world.shown())
-    assert (progress.progress_line("a", shown["migrations"]["a"]), shown["stuck"]) == (line, [])
+    assert (progress_line("a", shown["migrations"]["a"]), shown["stuck"]) == (line, [])
 
 
 def test_a_vm_that_waits_gives_its_turn_to_others_and_gets_it_back(world, monkeypatch):

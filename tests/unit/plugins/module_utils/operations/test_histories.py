@@ -19,7 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.snapshots import 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import arrival, release
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.transfer import Transfer
-from ansible_collections.cairn.hci.plugins.module_utils.operations import claims, records, work
+from ansible_collections.cairn.hci.plugins.module_utils.operations import claims, records, stamps, work
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import power
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import RECORD
@@ -372,7 +372,7 @@ MUTATIONS = [
     (snapshot_is_lost, "left frozen", IS_NOT_SETTLED, (release.release_overdue, "in commands", "== RESUME")),
     (snapshot_is_lost, "left paused", IS_NOT_SETTLED, (power_of, "Guest(vm.domain).is_kept_still()", "False")),
     (snapshot_is_lost, "ends the pause", IS_NOT_SETTLED, (Guest.hold, "write_note(self.domain, RESUME, None)", "pass")),
-    (power_meets_rollback, "undone", (power.switched_off, "!= one", "== 0")),
+    (power_meets_rollback, "undone", (stamps.switched_off, "!= one", "== 0")),
     (power_meets_rollback, "undone", (power.PoweredVms.plan, " and name not in self.turning", "")),
     (power_off_meets_snapshot, "torn", (still.Stillness._release, "held = False", "pass")),
 ]

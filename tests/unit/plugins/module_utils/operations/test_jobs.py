@@ -76,7 +76,7 @@ def test_a_power_off_waits_for_nothing_not_even_for_the_rest_of_its_request(clus
         one.open()
     assert cluster.now == 1000
     assert stamps.newer(cluster.store, before, stamps.POWER, ["web1", "web2"]).keys() == {"web1", "web2"}
-    assert power.switched_off(cluster.store, before, ["web1", "web2"]).keys() == {"web1"}
+    assert stamps.switched_off(cluster.store, before, ["web1", "web2"]).keys() == {"web1"}
 
 
 def test_a_step_leaves_off_what_was_switched_off_and_stamps_nothing(cluster):

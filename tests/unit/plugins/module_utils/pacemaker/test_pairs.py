@@ -43,7 +43,7 @@ def follow(cluster, copies):
 @pytest.fixture
 def cluster(build, monkeypatch):
     monkeypatch.setattr(node.ClusterNodes, "storage_blockers", lambda _self, _down: iter(()))
-    monkeypatch.setattr(pairs, "recorded", lambda _storage: {"db1": WHOLE})
+    monkeypatch.setattr(pairs, "recorded_copies", lambda _storage: {"db1": WHOLE})
     for module in (node, migration):
         monkeypatch.setattr(module, "silent_nodes", lambda _nodes: {})
         monkeypatch.setattr(module, "failing_moves", lambda _moving: {})
@@ -109,7 +109,7 @@ def test_a_node_writes_what_the_records_say_under_the_lock(cluster, monkeypatch,
     locks, answers = [], [ALONE, WHOLE, WHOLE]
     store = SimpleNamespace(lock=lambda name, _seconds: locks.append(name) or nullcontext())
     monkeypatch.setattr(pairs, "open_store", lambda: nullcontext(store))
-    monkeypatch.setattr(pairs, "recorded", lambda _storage: {"db1": answers.pop(0)})
+    monkeypatch.setattr(pairs, "recorded_copies", lambda _storage: {"db1": answers.pop(0)})
     monkeypatch.setattr(cli, "patch", lambda _before, after: ET.ElementTree(after).write(cluster.file))
     monkeypatch.setattr(cli, "SETTINGS", str(tmp_path))
     monkeypatch.setenv("CIB_file", str(cluster.file))
@@ -151,7 +151,7 @@ def test_it_stays_while_its_second_copy_is_stale(cluster, show):
 
 
 def test_the_node_with_the_only_current_copy_is_not_drained(cluster, show, monkeypatch):
-    monkeypatch.setattr(pairs, "recorded", lambda _storage: {"db1": DISKLESS})
+    monkeypatch.setattr(pairs, "recorded_copies", lambda _storage: {"db1": DISKLESS})
     show(cluster)
     with pytest.raises(ResourceError, match="db1, on node2, has its only current copy on node3"):
         drain("node3")

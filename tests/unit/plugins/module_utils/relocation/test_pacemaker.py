@@ -8,10 +8,10 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils import basics
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import registry
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import NAMESPACE, marked
 from ansible_collections.cairn.hci.plugins.module_utils.operations import custody
 from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import Move
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES
 from ansible_collections.cairn.hci.plugins.module_utils.relocation import copy, receive, send
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError

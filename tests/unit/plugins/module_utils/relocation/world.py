@@ -8,8 +8,8 @@ from __future__ import annotations
 from contextlib import contextmanager, nullcontext, suppress
 from types import SimpleNamespace
 
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import registry
 from ansible_collections.cairn.hci.plugins.module_utils.operations import custody
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import registry
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES
 from ansible_collections.cairn.hci.plugins.module_utils.relocation import copy, gate, receive, send, sender
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError

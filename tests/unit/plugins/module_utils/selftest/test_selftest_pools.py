@@ -140,7 +140,7 @@ def test_without_ceph_etcd_and_the_copies_must_be_whole(monkeypatch, quorum, cur
     monkeypatch.setattr(store, "has_ceph", lambda: False)
     monkeypatch.setattr(store, "wait", lambda condition, *_limit, **_pause: condition())
     monkeypatch.setattr(store, "report", lambda: {"members": ALL, "quorum": quorum, "alarms": []})
-    monkeypatch.setattr(store, "recorded", lambda _storage: {"web1": Copies(ALL[:2], "node1", current)})
+    monkeypatch.setattr(store, "recorded_copies", lambda _storage: {"web1": Copies(ALL[:2], "node1", current)})
     assert [one["code"] for one in store.check_storage(None)] == before
     assert getattr(store.await_return(None, "node2"), "code", None) == after
 
