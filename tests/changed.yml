@@ -347,7 +347,7 @@ first:
     paths:
       - playbooks/{vm,steps}/*migrat*
       - plugins/*/{migrat*,pacemaker/*migration*,pacemaker/moves.py,pacemaker/underway.py,libvirt/arrival.py}
-      - plugins/*/{vm_migration.py,pacemaker/ownership.py,pacemaker/scope.py,command_line}
+      - plugins/*/{vm_migration.py,ha/migration.py,pacemaker/ownership.py,pacemaker/scope.py,command_line}
       - roles/ha/*/{*migrat*,cairn-move.service}
       - plugins/module_utils/libvirt/release.py
       - tests/lab/harness/migrations.py
@@ -426,6 +426,6 @@ first:
       - playbooks/{site.yml,status.yml,support.yml,verify.yml,steps,vars,vm/power.yml}
       - plugins/{action,callback,filter,inventory,lookup,modules}
       - plugins/plugin_utils/{actions,capacity,cluster,common,ha,internals,planning,read,reports,runs,storage,support,verbs,vm}
-      - plugins/module_utils/{*.py,agent,ceph,health,libvirt,look,node,pacemaker,rbd,store,support}
+      - plugins/module_utils/{*.py,agent,ceph,ha,health,libvirt,look,node,pacemaker,rbd,store,support}
       - tests/integration
   - {what: what every test on a lab uses, run: [test-wide], paths: [lab, "tests/lab/{conftest.py,harness}"]}

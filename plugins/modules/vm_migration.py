@@ -76,7 +76,7 @@ vms:
     - {name: web1, node: node3, changed: true}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.migrate.call import migrate_vms
+from ansible_collections.cairn.hci.plugins.module_utils.ha.migration import migrate_vms
 from ansible_collections.cairn.hci.plugins.module_utils.module import acting, run
 
 VM = {"name": {"type": "str", "required": True}, "to": {"type": "str"}}

@@ -31,6 +31,7 @@ LAYERS = (
     {"module_utils/pools/storage"},
     {"module_utils/adoption", "module_utils/libvirt"},
     {"module_utils/base_images", "module_utils/pacemaker"},
+    {"module_utils/ha"},
     {"module_utils/migrate", "module_utils/services"},
     {"module_utils/snapshot"},
     {"module_utils/health", "module_utils/mirror", "module_utils/relocation", "module_utils/trash"},

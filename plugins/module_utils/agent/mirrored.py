@@ -16,14 +16,14 @@ import os
 import sys
 import time
 import traceback
-from collections.abc import Callable, Iterable, Set
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 from threading import Event, Thread
 
 from ansible_collections.cairn.hci.plugins.module_utils import command, library
 from ansible_collections.cairn.hci.plugins.module_utils.basics import say
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, pairs
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
+from ansible_collections.cairn.hci.plugins.module_utils.ha.copies import follow_copies
+from ansible_collections.cairn.hci.plugins.module_utils.ha.orders import allow_starts
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import disks, drbd, handler, pairing, table
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.node import SWEEP_SECONDS, Node, stop_secondaries
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.pool import KIND
@@ -80,24 +80,6 @@ def answer_handlers() -> None:
     time.sleep(HANDLER_SECONDS)
 
 
-def allow_starts(vms: Set[str], node: str) -> set[str]:
-    """Have Pacemaker forget that VMs have failed to start on a node. Return those on which it is still working there.
-
-    Otherwise, a VM whose second node boots a few minutes late would stay off until its failures expire.
-    """
-    shown = cli.monitor()
-    failed = {one.get("op_key") for one in shown.iterfind(f"failures/failure[@node='{node}']")}
-    resources, later = cli.resources(shown), set()
-    for vm in sorted(vms):
-        name = resource_id(vm)
-        if name not in resources or node not in resources[name]["nodes"]:
-            if f"{name}_start_0" in failed:
-                cli.ask_pacemaker("crm_resource", "--cleanup", "--resource", name, "--node", node, "--operation=start")
-        elif resources[name]["pending"] or resources[name]["failed"]:
-            later.add(vm)
-    return later
-
-
 class Service:
     """The rounds, and Pacemaker's constraints after them."""
 
@@ -114,7 +96,7 @@ class Service:
         self.changed.clear()
         self.followed = False
         with suppress(NotInstalled):
-            pairs.follow()
+            follow_copies()
             if vms := set(self.startable):
                 self.startable -= vms - allow_starts(vms, self.node.name)
         self.followed = True

@@ -9,9 +9,10 @@ from collections.abc import Callable
 from contextlib import closing
 
 from ansible_collections.cairn.hci.plugins.module_utils.backup import job as backup
+from ansible_collections.cairn.hci.plugins.module_utils.ha.state import is_managed
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt import registry
 from ansible_collections.cairn.hci.plugins.module_utils.node.members import members
 from ansible_collections.cairn.hci.plugins.module_utils.operations.work import Job, Note
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import removal
 from ansible_collections.cairn.hci.plugins.module_utils.pools import creation, disposal
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Elsewhere
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
@@ -22,6 +23,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.store.opener import home
 from ansible_collections.cairn.hci.plugins.module_utils.transfer import definition
 
 TIMEOUT_SECONDS = 30
+
+
+def settle_removal(finder: VmFinder, note: Note) -> None:
+    """Remove the definition of a VM that the cluster has forgotten. Any other is whole, and may be off."""
+    if not is_managed(note.vm):
+        registry.write_definitions(finder.store, {}, [note.vm])
+
+
 SETTLERS: dict[str, Callable[[VmFinder, Note], None]] = {
     Job.SNAPSHOT: take.settle,
     Job.BACKUP: backup.settle,
@@ -31,7 +40,7 @@ SETTLERS: dict[str, Callable[[VmFinder, Note], None]] = {
     Job.MOVE: definition.settle,
     Job.CLONE: clone.settle,
     Job.IMPORT: lambda finder, note: creation.settle(finder.storage, note),
-    Job.REMOVE: lambda finder, note: removal.settle(finder.store, note),
+    Job.REMOVE: settle_removal,
     Job.TRASH: lambda finder, note: disposal.settle(finder.storage, note),
 }
 

@@ -22,12 +22,12 @@ from pathlib import Path
 from threading import Event, Thread
 from xml.etree import ElementTree as ET
 
+from ansible_collections.cairn.hci.plugins.module_utils.ha.state import read_state
 from ansible_collections.cairn.hci.plugins.module_utils.image import nbd
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import pull
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, explained
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy, under_way
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation, blocks
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
 from ansible_collections.cairn.hci.plugins.module_utils.pools import chunks
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.places import volume_of
@@ -306,9 +306,9 @@ class StoppedDisks(ServedDisks):
             raise Busy(f"The backup of {name} gave way to {reason}; try again after that.", reason)
 
     def is_wanted(self) -> bool:
-        """Whether Pacemaker would start the VM if it could."""
-        managed = moves.vms(cli.resources(cli.monitor())) if self.vm.managed else {}
-        return bool(managed.get(self.vm.name, {"target_role": "Stopped"})["target_role"] != "Stopped")
+        """Whether the cluster would start the VM if it could."""
+        vm = read_state().vms.get(self.vm.name) if self.vm.managed else None
+        return vm is not None and vm.is_wanted
 
 
 def served_disks(finder: VmFinder, vm: FoundVm, name: str) -> ServedDisks:

@@ -24,14 +24,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.command_line.common impo
     user_name,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.command_line.show import domains_of
-from ansible_collections.cairn.hci.plugins.module_utils.migrate.call import Waiter
+from ansible_collections.cairn.hci.plugins.module_utils.ha.migration import Waiter
 from ansible_collections.cairn.hci.plugins.module_utils.node import lock
 from ansible_collections.cairn.hci.plugins.module_utils.node.members import members
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.node import ClusterNodes
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.scope import Scope
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, tell, warn
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph, is_admin
 
@@ -93,7 +92,7 @@ def drain(given: Namespace) -> Answer:
     """Move all VMs away from a node, for maintenance. Ctrl-C cancels that."""
     node = given.node
     with locked("drain", node):
-        waiter = Waiter(Scope(nodes=[node], empty=[node]))
+        waiter = Waiter(nodes=[node], empty=[node])
         make(node, "drained", leave_vms=given.leave_vms)
         if problems := waiter.wait(given.timeout):
             return Answer({"name": node, "moved": waiter.lines}, [], problems)
@@ -111,7 +110,7 @@ def undrain(given: Namespace) -> Answer:
         if vm := storage_vm_of(node):
             tell(f"Starting {vm}.")
             run("systemctl", "start", STORAGE_UNIT, seconds=STORAGE_VM_SECONDS)
-        waiter = Waiter(Scope(nodes=[node]))
+        waiter = Waiter(nodes=[node])
         own = make(node, "returning")["returning_vms"]
         if problems := waiter.wait(given.timeout):
             return Answer({"name": node, "moved": waiter.lines}, [], problems)

@@ -25,6 +25,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.command_line.common impo
     Answer,
     table,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.ha.state import ManagedVm, is_installed, missing_in, vms_in
 from ansible_collections.cairn.hci.plugins.module_utils.health import pacemaker as rules
 from ansible_collections.cairn.hci.plugins.module_utils.health.etcd import etcd_problems
 from ansible_collections.cairn.hci.plugins.module_utils.health.pools import pool_cells, pool_problems, seen_pools
@@ -43,7 +44,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.look.pacemaker import st
 from ansible_collections.cairn.hci.plugins.module_utils.look.pools import rooms
 from ansible_collections.cairn.hci.plugins.module_utils.node.members import members
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claims
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, progress, sleep
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import sleep
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, warn
 from ansible_collections.cairn.hci.plugins.module_utils.store import etcd_report
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph, open_store
@@ -113,7 +114,7 @@ class Picture:
     def __init__(self, **more: Callable[[], object]) -> None:
         """Ask Pacemaker and `more`, and then the libvirt of each node that may be up."""
         self.problems: list[str] = []
-        self.answers = gather(({"Pacemaker": state} if os.path.exists(cli.SETTINGS) else {}) | more, self.problems)
+        self.answers = gather(({"Pacemaker": state} if is_installed() else {}) | more, self.problems)
         self.ha: Object = self.answers.get("Pacemaker", {})
         if self.ha and not self.ha["quorum"]:
             self.problems.append(NO_QUORUM.format(os.uname().nodename))
@@ -122,22 +123,21 @@ class Picture:
         asked = [name for name in self.names if self.known.get(name, {}).get("online", True)]
         self.domains: dict[str, list[Object]] = gather({one: partial(domains_of, one) for one in asked}, self.problems)
 
-    def managed(self, name: str, vm: Object) -> Object:
+    def managed(self, name: str, vm: ManagedVm) -> Object:
         """Describe one of Pacemaker's VMs that no libvirt has shown."""
-        node = moves.running_on(vm)
-        if vm["pending"] in ("Starting", "Stopping"):
-            word = vm["pending"].lower()
-        elif node or not self.ha["quorum"]:
+        if vm.turning:
+            word = vm.turning
+        elif vm.node or not self.ha["quorum"]:
             word = "unknown"
         else:
-            word = "stopped" if vm["target_role"] == "Stopped" else "failed"
-        return {"name": name, "state": word, "node": node, "vcpus": None, "memory": None}
+            word = "failed" if vm.is_wanted else "stopped"
+        return {"name": name, "state": word, "node": vm.node, "vcpus": None, "memory": None}
 
     def vms(self) -> list[Object]:
         """Return all VMs. One that runs on several nodes is there several times."""
         domains = [one for own in self.domains.values() for one in own]
         found = [one for one in domains if one["state"] != "stopped"]
-        running, managed = {one["name"] for one in found}, moves.vms(self.ha.get("resources", {}))
+        running, managed = {one["name"] for one in found}, vms_in(self.ha)
         found += [self.managed(name, vm) for name, vm in managed.items() if name not in running]
         found += [one for one in domains if one["name"] not in running and one["name"] not in managed]
         copying = {name for name, one in self.ha.get("migrations", {}).items() if one["state"] == "copying"}
@@ -174,7 +174,7 @@ class Picture:
             *rules.migration_problems(self.ha),
         ]
         failed = [one["name"] for one in self.vms() if one["state"] == "failed"]
-        off = progress.missing_vms(moves.vms(self.ha["resources"]), self.ha["failures"])
+        off = missing_in(self.ha)
         return [
             *self.problems,
             *(one.text for one in found),

@@ -24,8 +24,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.command_line.common impo
     user_name,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.command_line.show import check_names, node_of, uri_of, warned
+from ansible_collections.cairn.hci.plugins.module_utils.ha.migration import migrate_vms
 from ansible_collections.cairn.hci.plugins.module_utils.look.health import listed
-from ansible_collections.cairn.hci.plugins.module_utils.migrate.call import migrate_vms
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.migration import Migrations
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.power import PoweredVms
 from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from datetime import datetime
 
+from ansible_collections.cairn.hci.plugins.module_utils.ha.state import vms_in
 from ansible_collections.cairn.hci.plugins.module_utils.health import ceph as storage
 from ansible_collections.cairn.hci.plugins.module_utils.health import nodes, pacemaker
 from ansible_collections.cairn.hci.plugins.module_utils.health.codes import CHECK, problem
@@ -18,7 +19,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.health.etcd import etcd_
 from ansible_collections.cairn.hci.plugins.module_utils.health.vms import is_temporary, stray_problems, vm_problems
 from ansible_collections.cairn.hci.plugins.module_utils.health.work import work_problems
 from ansible_collections.cairn.hci.plugins.module_utils.network.protection import MISSING
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves
 from ansible_collections.cairn.hci.plugins.module_utils.problem import NOTICE, Problem
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
@@ -89,9 +89,7 @@ def judge(
     yield from pacemaker.migration_problems(ha or {})
     yield from stray_problems(plan["vms"], domains if backups else {})
     present = {name for name, vm in plan["vms"].items() if vm["state"] == "present"}
-    defined = {one["name"] for there in domains.values() for one in there} | moves.vms(
-        (ha or {}).get("resources", {})
-    ).keys()
+    defined = {one["name"] for there in domains.values() for one in there} | vms_in(ha or {}).keys()
     present |= {name for name in defined if name not in plan["vms"] and not is_temporary(name)}
     if backups and (bare := sorted(present.difference(plan["storage_vms"], store["backups"]["vms"]))):
         page = "docs/handbook/recovery/backup-alerts.md#vms-without-a-backup"

@@ -13,10 +13,10 @@ from contextlib import suppress
 from dataclasses import asdict
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.ha.copies import allowed_nodes, follow_copies
+from ansible_collections.cairn.hci.plugins.module_utils.ha.orders import retry_start
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, pairs
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import moving, pairing, sides, table
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.copy import LocalCopy, own_node
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import declared
@@ -39,20 +39,7 @@ PAUSE_SECONDS = 2.0
 def follow_records() -> None:
     """Bring Pacemaker's constraints up to date now, for what comes next. The nodes' services would only do it soon."""
     with suppress(ResourceError):
-        pairs.follow()
-
-
-def retry_start(vm: str) -> None:
-    """Have Pacemaker forget that a VM has failed to start. It would only try again after ten minutes."""
-    with suppress(ResourceError):
-        cli.ask_pacemaker("crm_resource", "--cleanup", "--resource", resource_id(vm), "--operation", "start")
-
-
-def allowed_nodes() -> dict[str, set[str]]:
-    """Return the nodes of each VM that can't run on all."""
-    with suppress(ResourceError):
-        return moves.limits(cli.query(), "nodes")
-    return {}
+        follow_copies()
 
 
 class VmCopies(Resource):

@@ -15,6 +15,7 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, librados, read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
+from ansible_collections.cairn.hci.plugins.module_utils.ha.orders import want
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.guard import (
@@ -36,8 +37,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.sender import Mir
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.site import load_settings, other_site
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy, in_the_way
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_power import switch
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, open_image
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -199,8 +198,7 @@ def write_states(pool: Any, states: dict[str, Object], old: dict[str, Object]) -
 
 def stop_at_once(vm: FoundVm) -> None:
     """Stop a VM that the other cluster has taken over while this one had no contact. What it wrote since is lost."""
-    before = cli.query()
-    cli.patch(before, switch(before, {vm.name: True}))
+    want(vm.name, running=False)
     if vm.domain is not None:
         # Pacemaker may have been faster.
         Guest(vm.domain).cut_power()

@@ -8,6 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+import copy
 import hashlib
 from collections.abc import Iterator, Mapping
 from itertools import combinations
@@ -223,3 +224,21 @@ def vm_elements(specs: list[Object], others: Mapping[str, set[str]] | None = Non
     for label, sharing in shared_labels(there, "together").items():
         found += [("constraints", one) for one in together(label, sharing)]
     return found
+
+
+def renamed_cib(cib: Element, old: str, new: str) -> Element:
+    """Return a copy of a CIB in which the resource of a VM has another name, and what refers to it, too."""
+    made, before, after = copy.deepcopy(cib), resource_id(old), resource_id(new)
+    for section in made.iterfind("configuration/*"):
+        for element in section:
+            if before in (element.get("id"), element.get("rsc")):
+                for inner in element.iter():
+                    if inner.get("id", "").endswith(f"-{old}"):
+                        inner.set("id", inner.get("id", "").removesuffix(old) + new)
+                    if (inner.get("name"), inner.get("value")) == ("name", old):
+                        inner.set("value", new)
+            for inner in element.iter():
+                for key in ("rsc", "with-rsc", "first", "then", "id"):
+                    if inner.get(key) == before:
+                        inner.set(key, after)
+    return made

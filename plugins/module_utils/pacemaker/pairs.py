@@ -14,8 +14,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Set
 from xml.etree.ElementTree import Element
 
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.balance import where_running
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import (
     ALWAYS,
     COPY_CONSTRAINTS,
@@ -25,10 +24,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import (
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.placement import HINT
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Copies
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage, recorded_copies
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
-
-# Whoever has the lock longer is left to it; the next round tries again.
-LOCK_SECONDS = 5
 
 
 def constraints(vm: str, copies: Copies, running: str | None) -> Iterator[Element]:
@@ -69,16 +64,3 @@ def copy_blockers(down: Set[str], at: Mapping[str, str]) -> Iterator[str]:
                 f"{vm}, on {at[vm]}, has its only current copy on {' and '.join(copies.current)}; wait until the other "
                 "has caught up, see playbooks/status.yml."
             )
-
-
-def follow() -> None:
-    """Bring the constraints of all VMs up to date. Any node may call it at any time; usually it only reads."""
-    storage, cib = Storage(), cli.query()
-    if not cli.is_ready(cib) or following(cib, recorded_copies(storage), {}) is cib:
-        return
-    with open_store() as store:
-        if store is None:
-            return
-        # The records are read again under the lock, so that older ones never replace what newer ones have led to.
-        with store.lock("constraints", LOCK_SECONDS):
-            cli.amend(lambda now: following(now, recorded_copies(storage), where_running(cli.monitor())))

@@ -55,7 +55,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
     moves,
     outcome,
     placement,
-    removal,
     waves,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import (
@@ -446,7 +445,7 @@ class Vms(Domains):
             self.change_live(wanted, changes)
         restarts = {w["name"] for _c, w, changes in kept if any(c.action == "restart" for c in changes)}
         awaited = {w["name"]: w["power"] for _c, w, changes in kept if w.get("power") and self.moves(changes)}
-        removals = [removal.note_of(name) for name in gone]
+        removals = [notes.Note(name, notes.Job.REMOVE, notes.Hold.OPERATIONS) for name in gone]
         self.note(notes.begin, removals)
         if off := restarts | set(gone):
             self.tell(off)

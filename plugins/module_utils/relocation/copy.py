@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import running_domain
 from ansible_collections.cairn.hci.plugins.module_utils.command import output, wait
+from ansible_collections.cairn.hci.plugins.module_utils.ha.state import is_managed, read_state
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import registry
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import admit, is_arriving, should_run
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import (
@@ -27,7 +28,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations import custod
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import IN, Move, Stage
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
 from ansible_collections.cairn.hci.plugins.module_utils.pools.copying import BUSY_SECONDS
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import UNFINISHED, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, VolumeBusy
@@ -46,7 +46,7 @@ def reach(node: str) -> Any:
     """Return a connection to the libvirt of a node; None if Pacemaker has lost that node."""
     if node == os.uname().nodename:
         return connect(LOCAL)
-    return connect_to(node) if cli.nodes(cli.monitor()).get(node, {}).get("online") else None
+    return connect_to(node) if read_state().node(node).is_online else None
 
 
 def resume(connection: Any, vm: str) -> Any:
@@ -72,7 +72,7 @@ def install(store: Store, move: Move) -> Move:
             return move
         power = "running"
         # Once Pacemaker knows the VM, it may have started it, and the copy is out of date.
-        if not moves.existing(cli.configuration(), [vm]) and (connection := reach(move.target)):
+        if not is_managed(vm) and (connection := reach(move.target)):
             with closing(connection), explained(vm):
                 if (domain := resume(connection, vm)) and domain.state()[0] == binding().VIR_DOMAIN_PAUSED:
                     power = "paused" if domain.state()[1] == binding().VIR_DOMAIN_PAUSED_USER else power

@@ -17,18 +17,18 @@ from threading import Thread
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import running_domain
+from ansible_collections.cairn.hci.plugins.module_utils.ha.orders import retry_start, want
+from ansible_collections.cairn.hci.plugins.module_utils.ha.state import is_managed
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import cpu, registry
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, connect, explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import disks_of
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.migration_progress import progress_line
-from ansible_collections.cairn.hci.plugins.module_utils.migrate.copies import retry_start
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.service import settings_for
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.transfer import LOCAL
 from ansible_collections.cairn.hci.plugins.module_utils.operations import custody, identities
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import IN, OUT, Move, Stage
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_power, cli, moves
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ADDRESSES, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.relocation import declaration, machine, tunnel
@@ -46,7 +46,7 @@ REPORT_SECONDS = 2.0
 def switch(vm: str, *, off: bool) -> None:
     """Tell Pacemaker whether to run a VM. That only spares failed starts: the agent asks the record."""
     with suppress(ResourceError):
-        cli.amend(lambda cib: cib_power.switch(cib, {vm: off}))
+        want(vm, running=not off)
 
 
 def processor_of(connection: Any, guest: str) -> Object:
@@ -67,7 +67,7 @@ class Source:
     def definition(self) -> str:
         """Return the XML with which the VM starts next."""
         text = self.store.get(registry.OBJECT, [self.vm]).get(self.vm)
-        if text is None or not moves.existing(cli.configuration(), [self.vm]):
+        if text is None or not is_managed(self.vm):
             raise ResourceError(
                 f"{self.vm} is not one of Pacemaker's VMs, and only those move to another cluster; remove its vm_node "
                 "or vm_ha: false, and run site.yml."

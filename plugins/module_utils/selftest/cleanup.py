@@ -14,12 +14,11 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from ansible_collections.cairn.hci.plugins.module_utils.operations import identities
 from ansible_collections.cairn.hci.plugins.module_utils.operations.records import Record
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.restore import fetch
 from ansible_collections.cairn.hci.plugins.module_utils.selftest import isolated, journal
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.backup import forget_backups, others_restore
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.failover import change_cib, return_nodes
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.failover import forget_moves, return_nodes
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import Guests
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import WARNING, from_error, held, record
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.store import remove_image
@@ -48,10 +47,7 @@ def own_images(images: Iterable[str], runs: Collection[str], vms: Collection[str
 def remove_guests(guests: Guests) -> list[str]:
     """Remove the guests of all runs, after the constraints of their unfinished moves."""
     if guests.plan["ha"]:
-        cib, ours = cli.query(), guests.registered()
-        pulls = [*moves.pulls(cib, moves.MOVED), *moves.pulls(cib, moves.DRAINED)]
-        if left := [identity for identity, vm, _node in pulls if ours.get(vm)]:
-            change_cib(gone=left)
+        forget_moves(guests.registered())
     gone = guests.remove()
     isolated.remove_ports()
     return gone

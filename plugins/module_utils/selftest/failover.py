@@ -20,7 +20,8 @@ from typing import NamedTuple
 from xml.etree.ElementTree import Element, SubElement
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, drain, moves, progress, underway
+from ansible_collections.cairn.hci.plugins.module_utils.ha.state import failures_since, read_state
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, drain, moves, underway
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ALWAYS, STANDBY, merge, resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.node import ClusterNodes
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -29,7 +30,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.selftest.apply import CO
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.bmc import fence_device, run_agent
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import Guests, Place
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.migration import (
-    failures_of,
     move_guest,
     place_now,
 )
@@ -77,9 +77,17 @@ def change_cib(
     cli.patch(cib, made)
 
 
+def forget_moves(ours: Mapping[str, bool]) -> None:
+    """Remove the constraints of unfinished moves, of those VMs that are ours."""
+    cib = cli.query()
+    pulls = [*moves.pulls(cib, moves.MOVED), *moves.pulls(cib, moves.DRAINED)]
+    if left := [identity for identity, vm, _node in pulls if ours.get(vm)]:
+        change_cib(gone=left)
+
+
 def await_moves(since: float) -> None:
     """Wait until no VM moves. Raise Fault if anything has failed with a VM."""
-    if found := underway.await_migrations(since, DRAIN_SECONDS) or failures_of(None, since):
+    if found := underway.await_migrations(since, DRAIN_SECONDS) or failures_since(since):
         raise Fault("vms_disturbed", "; ".join(found), "See 'crm_mon -1', and run playbooks/verify.yml.")
 
 
@@ -102,7 +110,7 @@ def drain_node(guests: Guests, node: str) -> str:
     """Drain a node that has the main guest among its VMs."""
     if (agent := guests.main_agent()).node != node:
         move_guest(guests, agent, node)
-    begin, vms = time.time(), progress.places(moves.vms(cli.resources(cli.monitor())), {})
+    begin, vms = time.time(), read_state().vms
     change_cib(put=[moves.pull(OURS, guests.main, node, 0)])
     try:
         set_availability(guests, node, "drained")
@@ -112,7 +120,7 @@ def drain_node(guests: Guests, node: str) -> str:
         raise Fault("drain_refused", str(error), "Remove what blocks the drain, or choose another node.") from error
     set_away(node, away=True)
     await_moves(begin)
-    return f"VMs moved beside the guest: {sum(home == node for home in vms.values()) - 1}"
+    return f"VMs moved beside the guest: {sum(vm.place == node for vm in vms.values()) - 1}"
 
 
 def check_drain(guests: Guests, earlier: Sequence[Object]) -> Iterator[Object]:
@@ -147,8 +155,8 @@ def refuse_harm(guests: Guests, node: str, ours: Sequence[str]) -> None:
 
 def is_online(node: str) -> bool:
     """Whether Pacemaker has a node, and doesn't want it fenced."""
-    state = cli.nodes(cli.monitor()).get(node, {})
-    return bool(state.get("online")) and not state.get("unclean")
+    state = read_state().node(node)
+    return state.is_online and not state.awaits_fence
 
 
 def switch_off(node: str) -> None:

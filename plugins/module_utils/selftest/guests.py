@@ -8,12 +8,12 @@ Private to the collection.
 
 from __future__ import annotations
 
-import os
 from collections.abc import Iterable, Sequence
 from functools import cached_property
 from typing import Any, NamedTuple
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+from ansible_collections.cairn.hci.plugins.module_utils.ha.state import is_installed
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import registry
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import CONNECTION as LIBVIRT
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import explained
@@ -22,7 +22,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import s
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import AUTOSTART, DOMAIN, PLACEMENT, STORAGE
 from ansible_collections.cairn.hci.plugins.module_utils.module import argument_spec
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import BRIDGE, port_name
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import Wanted
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.vm import COMMON, Vms
 from ansible_collections.cairn.hci.plugins.module_utils.pools.parts import Seeds
@@ -237,7 +236,7 @@ class Guests:
         """Stop and undefine these guests, or those of all runs; return which. Nothing without the mark is touched."""
         wanted = None if names is None else set(names)
         gone = [name for name, ours in self.registered().items() if ours and (wanted is None or name in wanted)]
-        if gone and os.path.exists(cli.SETTINGS):
+        if gone and is_installed():
             absent = [{"name": name, "state": "absent", "shutdown_timeout": SHUTDOWN_SECONDS} for name in gone]
             apply_domains(GuestVms, absent, pool=self.pool, members=self.plan["members"], **self.options)
         for name, vm in self.finder.find(wanted).items():

@@ -13,12 +13,11 @@ from __future__ import annotations
 import time
 from collections.abc import Iterator, Sequence
 
+from ansible_collections.cairn.hci.plugins.module_utils.ha.migration import migrate
+from ansible_collections.cairn.hci.plugins.module_utils.ha.state import failures_since, read_state
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import failing_moves
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, progress, underway
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.migration import Migrations
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.agent import Agent
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.apply import apply
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.disks import node_guest, reach
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import Guests, Place
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import (
@@ -37,30 +36,20 @@ PATIENCE = 420
 
 def place_now(name: str) -> str | None:
     """Return the node that runs a guest, or `stopped`; None while that changes."""
-    vm = moves.vms(cli.resources(cli.monitor())).get(name)
-    return progress.place_of(vm) if vm else None
-
-
-def failures_of(name: str | None, since: float) -> list[str]:
-    """Return what has failed in Pacemaker for a guest, or for all VMs."""
-    found = progress.failed(cli.query(), int(since))
-    return list(dict.fromkeys(progress.sentence(vm, one) for vm, one in found if name in (None, vm)))
+    vm = read_state().vms.get(name)
+    return vm.place if vm else None
 
 
 def move_guest(guests: Guests, agent: Agent, to: str) -> str:
-    """Migrate a guest as vm/migrate.yml does, and return the figure. Raise Fault unless it went on running."""
+    """Migrate a guest and return the figure. Raise Fault unless it went on running."""
     name, boot, records = agent.name, agent.boot_id(), agent.records()
     begin = time.time()
-    apply(Migrations, [{"name": name, "to": to, "state": "present"}])
-    try:
-        problems = underway.await_migrations(begin, PATIENCE, vms=[name])
-    finally:
-        apply(Migrations, [{"name": name, "to": None, "state": "absent"}])
+    problems = [one.text for one in migrate({name: to}, PATIENCE, "The self-test").problems]
     seconds = time.time() - begin
     remedy = f"Allow TCP 49152 to 49215 from {agent.node} to {to}, and see 'journalctl -u libvirtd' on both."
     if place_now(name) == agent.node and agent.boot_id() == boot:
         raise Fault("migration_failed", problems[0] if problems else f"The guest has not left {agent.node}.", remedy)
-    why = failures_of(name, begin)
+    why = failures_since(begin, name)
     if why or (after := guests.agent(name)).boot_id() != boot:
         cause = f"The guest was restarted instead of migrated from {agent.node} to {to}"
         raise Fault("migration_restarted", ": ".join([cause, *why[:1]]), remedy)

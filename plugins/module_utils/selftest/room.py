@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
+from ansible_collections.cairn.hci.plugins.module_utils.ha.state import read_state
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
@@ -74,8 +75,8 @@ def check_cluster(guests: Guests) -> Iterator[Object]:
     """Yield the state of the storage and of Pacemaker."""
     yield from check_storage(guests.finder.storage)
     if guests.plan["ha"]:
-        states = cli.nodes(cli.monitor())
-        away = [node for node in guests.plan["answering"] if not states.get(node, {}).get("online")]
+        state = read_state()
+        away = [node for node in guests.plan["answering"] if not state.node(node).is_online]
         for node in away:
             cause = f"{node} answers, but is not in Pacemaker's cluster."
             yield failed("cluster", node, "node_outside", cause, "See 'systemctl status pacemaker' on it.")

@@ -8,16 +8,16 @@ Private to the collection. Programs on the nodes use it without Ansible.
 
 from __future__ import annotations
 
-import json
 import os
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, replace
-from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree as ET
 
+from ansible_collections.cairn.hci.plugins.module_utils import basics
+from ansible_collections.cairn.hci.plugins.module_utils.ha.state import read_state
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import registry
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import is_arriving
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import (
@@ -26,7 +26,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
     connect_to,
     explained,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.places import variables_of, volume_of
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import UNREACHABLE, Elsewhere, Unsupported
@@ -48,7 +47,7 @@ def cluster_settings(pools: Sequence[str]) -> tuple[str, list[str]]:
     Without Pacemaker, it is the one that the role ceph has noted, or else the oldest of `pools` but Ceph's own.
     """
     try:
-        settings = json.loads(Path(cli.SETTINGS).read_text(encoding="utf-8"))
+        settings = basics.settings()
     except FileNotFoundError:
         return noted_home() or next((name for name in pools if name not in CEPH_POOLS), "vms"), []
     return settings["pool"], list(settings["nodes"])
@@ -176,12 +175,11 @@ class VmFinder:
     def _homes(self) -> tuple[dict[str, str | None], set[str]]:
         """Return the node of each VM that Pacemaker manages, and the nodes that are online."""
         try:
-            shown = cli.monitor()
+            state = read_state()
         except NotInstalled:
             return {}, self.nodes
-        members = cli.nodes(shown)
-        homes = {name: moves.running_on(vm) for name, vm in moves.vms(cli.resources(shown)).items()}
-        return homes, {name for name in self.nodes if members.get(name, {"online": True})["online"]}
+        offline = {name for name, node in state.nodes.items() if not node.is_online}
+        return {name: vm.node for name, vm in state.vms.items()}, self.nodes - offline
 
     def get(self, name: str) -> FoundVm:
         """Return one VM. Raise ResourceError if it does not exist."""

@@ -8,10 +8,10 @@ Private to the collection.
 
 from __future__ import annotations
 
-import copy
 import json
 from xml.etree import ElementTree as ET
 
+from ansible_collections.cairn.hci.plugins.module_utils.ha.orders import rename_vm
 from ansible_collections.cairn.hci.plugins.module_utils.image.iso import instance_id
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import registry
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, explained
@@ -21,8 +21,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations import record
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import WISH, ClaimsFirst
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.pools.creation import require_node
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, INSTANCE, RECORD, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.places import renamed_place, volume_at
@@ -33,24 +31,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import Fou
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots, refuse_unfinished
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import FinderResource
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
-
-
-def renamed_cib(cib: ET.Element, old: str, new: str) -> ET.Element:
-    """Return a copy of a CIB in which the resource of a VM has another name, and what refers to it, too."""
-    made, before, after = copy.deepcopy(cib), resource_id(old), resource_id(new)
-    for section in made.iterfind("configuration/*"):
-        for element in section:
-            if before in (element.get("id"), element.get("rsc")):
-                for inner in element.iter():
-                    if inner.get("id", "").endswith(f"-{old}"):
-                        inner.set("id", inner.get("id", "").removesuffix(old) + new)
-                    if (inner.get("name"), inner.get("value")) == ("name", old):
-                        inner.set("value", new)
-            for inner in element.iter():
-                for key in ("rsc", "with-rsc", "first", "then", "id"):
-                    if inner.get(key) == before:
-                        inner.set(key, after)
-    return made
 
 
 def renamed_path(path: str, old: str, new: str, *, volumes_only: bool) -> str:
@@ -102,8 +82,7 @@ def define(finder: VmFinder, node: str, text: str, old: str, new: str) -> None:
     """Move a definition, in the registry and in Pacemaker, or on a node."""
     renamed = renamed_definition(text, old, new)
     if not node:
-        cib = cli.query()
-        cli.patch(cib, renamed_cib(cib, old, new))
+        rename_vm(old, new)
         registry.write_definitions(finder.store, {new: renamed}, [old])
         return
     libvirt = binding()

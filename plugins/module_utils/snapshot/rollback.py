@@ -11,18 +11,18 @@ Private to the collection.
 
 from __future__ import annotations
 
-from contextlib import closing, suppress
+from contextlib import suppress
 from dataclasses import replace
 
+from ansible_collections.cairn.hci.plugins.module_utils.ha.power import PowerOptions, set_power
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUTDOWN_TIMEOUT
 from ansible_collections.cairn.hci.plugins.module_utils.operations import work
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm, held_since
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.power import PoweredVms
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, ROLLED_BACK, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, converge
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import OWN, FoundVm, VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import find_image, refuse_unfinished
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import take, utc_time
@@ -65,8 +65,9 @@ def turn(params: Object, powers: dict[str, str], since: float = 0) -> None:
     What was switched off `since` a time stays off; by default, since they were claimed.
     """
     if powers:
-        with closing(PoweredVms(params | {"step_since": since or min(map(held_since, powers))})) as vms:
-            converge(vms, [{"name": name, "power": power} for name, power in powers.items()], check_mode=False)
+        options = {key: params[key] for key in ("nodes", "storage_vms", "shutdown_timeout", "uri")}
+        since = since or min(map(held_since, powers))
+        set_power(powers, PowerOptions(**options, by=params.get("by"), step_since=since))
 
 
 def power_of(vm: FoundVm | None) -> str:

@@ -6,6 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.backup import records, served
+from ansible_collections.cairn.hci.plugins.module_utils.ha.state import STOPPED, ManagedVm, State
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy
 from ansible_collections.cairn.hci.plugins.module_utils.pools.chunks import CHUNK
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
@@ -61,9 +62,7 @@ def test_a_vm_that_has_started_without_a_claim_gets_no_backup(node):
 
 
 def test_the_disks_of_a_vm_that_is_failing_over_are_not_opened(node, monkeypatch):
-    monkeypatch.setattr(served.cli, "monitor", lambda: None)
-    monkeypatch.setattr(served.cli, "resources", lambda _shown: {})
-    monkeypatch.setattr(served.moves, "vms", lambda _resources: {"web1": {"target_role": "Started"}})
+    monkeypatch.setattr(served, "read_state", lambda: State({"web1": ManagedVm(None, STOPPED, True, "")}, {}))
     disks = served.served_disks(node, FoundVm("web1", "", (PATH,), managed=True), "backup-1")
     with pytest.raises(Busy, match="gave way"), disks.frozen():
         pass

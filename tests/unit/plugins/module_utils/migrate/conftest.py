@@ -10,7 +10,8 @@ from xml.etree import ElementTree as ET
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils import resource
-from ansible_collections.cairn.hci.plugins.module_utils.migrate import call, holds, journal, mover
+from ansible_collections.cairn.hci.plugins.module_utils.ha import migration as ha_migration
+from ansible_collections.cairn.hci.plugins.module_utils.migrate import holds, journal, mover
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.turns import View
 from ansible_collections.cairn.hci.plugins.module_utils.node import lock
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
@@ -199,7 +200,7 @@ def living(world, monkeypatch):
     monkeypatch.setattr(underway, "time", SimpleNamespace(time=time.time, monotonic=time.monotonic, sleep=sleep))
     monkeypatch.setattr(resource, "LISTENERS", [world.told.append])
     monkeypatch.setattr(mover, "say", lambda *_line, **_where: None)
-    monkeypatch.setattr(call, "output", lambda *_words: "")
+    monkeypatch.setattr(ha_migration, "output", lambda *_words: "")
     monkeypatch.setattr(migration, "TIDY_SECONDS", -1)
     monkeypatch.setattr(ClusterNodes, "storage_blockers", lambda _self, _down: iter(()))
     monkeypatch.setattr(ClusterNodes, "domains", lambda _self, _node: {})

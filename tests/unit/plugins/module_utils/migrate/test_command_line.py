@@ -18,8 +18,8 @@ from ansible_collections.cairn.hci.plugins.module_utils import resource
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.command_line import common, grammar, main, nodes, show, vms
 from ansible_collections.cairn.hci.plugins.module_utils.command_line.ceph import down_osds
+from ansible_collections.cairn.hci.plugins.module_utils.ha import migration
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import CONNECTION as LIBVIRT
-from ansible_collections.cairn.hci.plugins.module_utils.migrate import call
 from ansible_collections.cairn.hci.plugins.module_utils.node import lock, members
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claims
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
@@ -119,7 +119,7 @@ def test_a_task_of_another_day_has_its_date():
 
 def test_without_a_quorum_it_shows_what_it_can_and_changes_nothing(cairn, living, monkeypatch):
     living.cib.set("have-quorum", "0")
-    monkeypatch.setattr(call, "QUORUM_SECONDS", 0)
+    monkeypatch.setattr(migration, "QUORUM_SECONDS", 0)
     status, shown, errors = cairn("vm list")
     assert (status, "running" in shown, errors.startswith("node1 has no quorum")) == (0, True, True)
     status, _shown, errors = cairn("vm migrate a")

@@ -12,8 +12,9 @@ import pytest
 from ansible_collections.cairn.hci.plugins.action import settle
 from ansible_collections.cairn.hci.plugins.module_utils import resource
 from ansible_collections.cairn.hci.plugins.module_utils.command import CommandFailed
+from ansible_collections.cairn.hci.plugins.module_utils.ha import migration as ha_migration
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.migration_progress import progress_line
-from ansible_collections.cairn.hci.plugins.module_utils.migrate import call, mover, service
+from ansible_collections.cairn.hci.plugins.module_utils.migrate import mover, service
 from ansible_collections.cairn.hci.plugins.module_utils.migrate.turns import View
 from ansible_collections.cairn.hci.plugins.module_utils.node import lock
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
@@ -26,7 +27,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
 )
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import merge
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.node import ClusterNodes
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.scope import Scope
 
 ALICE, BOB = map(cib_migrations.owner_named, ("alice", "bob"))
 SNAPSHOT = "the snapshot of a (on node2)"
@@ -34,7 +34,7 @@ SNAPSHOT = "the snapshot of a (on node2)"
 
 def begin_drain(run_module, **options):
     """Return what waits for the drain of node1."""
-    waiter = call.Waiter(Scope(nodes=["node1"], empty=["node1"]))
+    waiter = ha_migration.Waiter(nodes=["node1"], empty=["node1"])
     assert run_module("cluster_node", name="node1", availability="drained", **options)["changed"]
     return waiter
 
@@ -230,7 +230,7 @@ def test_a_return_neither_waits_for_other_migrations_nor_cancels_them(living, ru
     living.ask(BOB, b="node2")
     living.mover.transfers["b"].waits = SNAPSHOT
     begin_drain(run_module)
-    waiter, living.idle = call.Waiter(Scope(nodes=["node1"])), False
+    waiter, living.idle = ha_migration.Waiter(nodes=["node1"]), False
     run_module("cluster_node", name="node1", availability="returning")
     assert (waiter.wait(60), living.requests) == ([], {"b": "node2"})
 
@@ -349,7 +349,7 @@ def test_it_cancels_its_own_copies_when_the_caller_has_gone(living):
     living.events = [living.step]
     resource.LISTENERS.append(gone)
     with pytest.raises(BrokenPipeError):
-        call.migrate_vms({"vms": [{"name": "a", "to": "node2"}, {"name": "b"}], "timeout": 60, "by": None}, False)
+        ha_migration.migrate({"a": "node2", "b": None}, 60, "")
     living.step(2)
     assert (living.requests, list(living.mover.transfers)) == ({"b": "node3"}, ["b"])
 

@@ -35,7 +35,7 @@ PARTS = {
     "snapshot/rollback": "snapshot/resource",
     "snapshot/still": "snapshot/take",
     **dict.fromkeys(("libvirt/arrival", "libvirt/release"), "migrate/transfer"),
-    **dict.fromkeys(("libvirt/power", "libvirt/running", "pacemaker/removal", "pacemaker/vm"), "libvirt/domain"),
+    **dict.fromkeys(("libvirt/power", "libvirt/running", "pacemaker/vm"), "libvirt/domain"),
     **dict.fromkeys(("rbd/trash", "rbd/write"), "rbd/image"),
     **dict.fromkeys(("transfer/copy", "transfer/definition", "transfer/mirror"), "transfer/move"),
 }

@@ -8,6 +8,7 @@ from xml.etree import ElementTree as ET
 
 import pytest
 from ansible_collections.cairn.hci.plugins.filter.status import balance_table
+from ansible_collections.cairn.hci.plugins.module_utils.ha import copies as ha_copies
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import NodeLoad
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, migration, moves, node, pairs, placement
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import merge
@@ -108,14 +109,14 @@ def test_constraints_that_match_are_not_written_again(cluster):
 def test_a_node_writes_what_the_records_say_under_the_lock(cluster, monkeypatch, tmp_path):
     locks, answers = [], [ALONE, WHOLE, WHOLE]
     store = SimpleNamespace(lock=lambda name, _seconds: locks.append(name) or nullcontext())
-    monkeypatch.setattr(pairs, "open_store", lambda: nullcontext(store))
-    monkeypatch.setattr(pairs, "recorded_copies", lambda _storage: {"db1": answers.pop(0)})
+    monkeypatch.setattr(ha_copies, "open_store", lambda: nullcontext(store))
+    monkeypatch.setattr(ha_copies, "recorded_copies", lambda _storage: {"db1": answers.pop(0)})
     monkeypatch.setattr(cli, "patch", lambda _before, after: ET.ElementTree(after).write(cluster.file))
     monkeypatch.setattr(cli, "SETTINGS", str(tmp_path))
     monkeypatch.setenv("CIB_file", str(cluster.file))
     ET.ElementTree(cluster.cib).write(cluster.file)
-    pairs.follow()
-    pairs.follow()
+    ha_copies.follow_copies()
+    ha_copies.follow_copies()
     assert (locks, moves.stale_copies(cli.query())) == (["constraints"], {})
     assert moves.pulls(cli.query(), moves.OWNER) == [("cairn-owner-db1", "db1", "node2")]
 

@@ -14,7 +14,7 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.agent import mirrored
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.formats import UnknownFormat
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, pairs
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.pools import storage
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import names, node_filter
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import disks, drbd, handler, setup, table
@@ -349,7 +349,7 @@ def test_pacemaker_tries_a_vm_again_as_soon_as_its_second_node_has_booted(
     commands: list[str] = []
     running.patch(cli, "monitor", lambda: ElementTree.fromstring(shown))
     running.patch(cli, "ask_pacemaker", lambda *words: commands.append(" ".join(words)))
-    running.patch(pairs, "follow", lambda: None)
+    running.patch(mirrored, "follow_copies", lambda: None)
     running.patch(mirrored, "pools", lambda: SETTINGS)
     for name in PAIR:
         running.power_off(name)

@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import copies
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.pools.local.setup import LocalPools, Survey
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import group
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.members import Member
@@ -46,7 +47,7 @@ def nodes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Nodes:
     monkeypatch.setattr(copies, "declared", lambda: SETTINGS)
     monkeypatch.setattr(copies, "allowed_nodes", dict)
     monkeypatch.setattr(copies, "follow_records", lambda: None)
-    monkeypatch.setattr(copies.cli, "ask_pacemaker", lambda *words: found.here.commands.append(" ".join(words)))
+    monkeypatch.setattr(cli, "ask_pacemaker", lambda *words: found.here.commands.append(" ".join(words)))
     found.on("node1").assign("web1", ["node1", "node2"])
     for name in DISKS:
         found.on("node1").create(name, 16 * MIB)

@@ -230,10 +230,9 @@ class World:
             receive: {"Arrival": Arrival, "run": start_gate, "check_certificate": lambda _ticket: None},
             gate: {"connect": lambda _uri: None, "Daemon": lambda _seconds: Daemon(self)},
             copy.steps: {"perform": perform},
-            copy.cli: {"configuration": lambda: None},
-            copy.moves: {"existing": lambda *_arguments: self.here.managed},
             receive.tunnel: {"certificate": str, "context": lambda *_peer, server: None},
         }
+        replaced[copy]["is_managed"] = lambda _vm: self.here.managed
         for module in (copy, receive):
             replaced[module]["output"] = lambda *_command: setattr(self.here, "gate", None)
         for module in (copy, send, receive):

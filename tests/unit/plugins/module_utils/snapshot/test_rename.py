@@ -6,12 +6,12 @@ from xml.etree import ElementTree as ET
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import renamed_cib
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder, disks_in
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rename import (
     VmRenames,
-    renamed_cib,
     renamed_definition,
 )
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Moves VMs and waits for just them: for the module vm_migration, the manager, and the command cairn.
+"""Move running VMs to other nodes, and wait for just them.
 
 Private to the collection. Programs on the nodes use it without Ansible.
 """
@@ -10,8 +10,12 @@ from __future__ import annotations
 
 import time
 import uuid
+from collections.abc import Collection, Iterable, Mapping
 from contextlib import closing, suppress
+from dataclasses import dataclass, field
+from typing import TypedDict
 
+from ansible_collections.cairn.hci.plugins.module_utils.applying import Applied, apply
 from ansible_collections.cairn.hci.plugins.module_utils.calls import failure
 from ansible_collections.cairn.hci.plugins.module_utils.command import output
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.migration_progress import progress_line
@@ -24,12 +28,35 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 QUORUM_SECONDS = 10
 
 
-class Waiter:
-    """Waits for the VMs of a scope, and tells the caller about them after every look."""
+class Place(TypedDict):
+    """Where a VM runs after its migration, and whether it has moved."""
 
-    def __init__(self, scope: Scope) -> None:
+    name: str
+    node: str | None
+    changed: bool
+
+
+@dataclass(frozen=True)
+class Migrated:
+    """How some migrations have ended, or would."""
+
+    vms: list[Place] = field(default_factory=list)
+    lines: list[str] = field(default_factory=list)  # a sentence for each move and each failure
+    about: dict[str, str] = field(default_factory=dict)  # the VM of each sentence about a move
+    problems: list[Problem] = field(default_factory=list)
+
+    @property
+    def changed(self) -> bool:
+        """Whether a VM has moved."""
+        return any(one["changed"] for one in self.vms)
+
+
+class Waiter:
+    """Waits for some VMs, or for those that leave nodes or return to them, and tells the caller after every look."""
+
+    def __init__(self, *, vms: Collection[str] = (), nodes: Collection[str] = (), empty: Collection[str] = ()) -> None:
         """Make it before the change, so that it notices all that follows."""
-        self.since = time.time()
+        self.since, scope = time.time(), Scope(vms, nodes, empty)
         self.watch = progress.Watch(time.monotonic(), moves.vms(cli.resources(cli.monitor())), scope)
         # The lines that last.
         self.lines: list[str] = []
@@ -79,30 +106,33 @@ def astray(targets: dict[str, str], places: dict[str, str], explained: set[str])
     return found
 
 
-def migrate_vms(params: Object, check_mode: bool) -> Object:
-    """Return the result of the module vm_migration. Whatever ends the wait early cancels the copies of this call."""
-    items = [{"name": one["name"], "to": one.get("to") or None, "state": "present"} for one in params["vms"]]
-    if not items:
-        return {"changed": False, "moved": [], "about": {}, "vms": []}
-    run, seconds = uuid.uuid4().hex, max(params["timeout"], 1)
+def migrate(targets: Mapping[str, str | None], seconds: int, by: str, *, check: bool = False) -> Migrated:
+    """Move each VM to its target, or to any other node. Whatever ends the wait early cancels the copies of this call.
+
+    Raise ResourceError if a move is impossible, or if the cluster is busy for `seconds` without a copy.
+    """
+    if not targets:
+        return Migrated()
+    items = [{"name": vm, "to": to or None, "state": "present"} for vm, to in targets.items()]
+    run, seconds = uuid.uuid4().hex, max(seconds, 1)
     cli.wait_ready(QUORUM_SECONDS)
-    waiter = Waiter(Scope(vms=[one["name"] for one in items]))
+    waiter = Waiter(vms=targets)
     requests = Migrations({"timeout": QUORUM_SECONDS, "run": run, "busy_seconds": seconds})
     try:
         with closing(requests):
-            plan = plan_of(requests, converge(requests, items, check_mode))
+            plan = plan_of(requests, converge(requests, items, check))
         moving = {vm: to for vm, (home, to) in plan.items() if home != to}
-        if check_mode or not moving:
+        if check or not moving:
             about = {f"{vm}: {plan[vm][0]} -> {to}": vm for vm, to in moving.items()}
-            vms = [{"name": vm, "node": to, "changed": vm in moving} for vm, (_home, to) in plan.items()]
-            return {"changed": bool(moving), "moved": list(about), "about": about, "vms": vms}
+            vms = [Place(name=vm, node=to, changed=vm in moving) for vm, (_home, to) in plan.items()]
+            return Migrated(vms, list(about), about)
         asked = ", ".join(f"{vm} to {to}" for vm, to in moving.items())
-        output("logger", "--tag", "cairn-migrate", "--", f"{params['by'] or 'Somebody'} migrates {asked}.")
+        output("logger", "--tag", "cairn-migrate", "--", f"{by or 'Somebody'} migrates {asked}.")
         # An earlier migration may have moved them.
         waiter.watch.places = {vm: home for vm, (home, _to) in plan.items()}
         problems = waiter.wait(seconds)
     except BaseException:
-        if not check_mode:
+        if not check:
             cancel_own(cib_migrations.owner_named(run))
         raise
     places = waiter.watch.places or {}
@@ -111,6 +141,21 @@ def migrate_vms(params: Object, check_mode: bool) -> Object:
     else:
         problems += astray(moving, places, {one.about for one in problems})
     now = {vm: None if places.get(vm, "stopped") == "stopped" else places[vm] for vm in plan}
-    vms = [{"name": vm, "node": now[vm], "changed": now[vm] not in (None, home)} for vm, (home, _to) in plan.items()]
-    done = {"changed": any(one["changed"] for one in vms), "moved": waiter.lines, "about": waiter.watch.about}
-    return done | {"vms": vms} | (failure(Refusal(problems)) if problems else {})
+    vms = [Place(name=vm, node=now[vm], changed=now[vm] not in (None, home)) for vm, (home, _to) in plan.items()]
+    return Migrated(vms, waiter.lines, waiter.watch.about, problems)
+
+
+def cancel(vms: Iterable[str], quorum_seconds: int, *, check: bool = False) -> Applied:
+    """Leave VMs where they are, whoever has asked for their migration. For one that stays `present`, it is too late."""
+    items = [{"name": vm, "to": None, "state": "absent"} for vm in dict.fromkeys(vms)]
+    return apply(Migrations, {"timeout": quorum_seconds}, items, check=check)
+
+
+def migrate_vms(params: Object, check_mode: bool) -> Object:
+    """Return the result of the module vm_migration."""
+    targets = {one["name"]: one["to"] for one in params["vms"]}
+    if len(targets) < len(params["vms"]):
+        raise ResourceError("vms: a VM is listed more than once; list each name once.")
+    done = migrate(targets, params["timeout"], params["by"], check=check_mode)
+    result = {"changed": done.changed, "moved": done.lines, "about": done.about, "vms": done.vms}
+    return result | (failure(Refusal(done.problems)) if done.problems else {})
