@@ -42,6 +42,8 @@ ABILITIES = (
     ("copies in a second cluster", "mirroring", "yes", "no"),
 )
 STEPS = yaml.safe_load((ROOT / "docs/steps.yml").read_text())
+# The modules that share the action of config_file, which spares a call if the node's report has the answer.
+REPORTED = ("ceph_config", "ceph_mgr", "ceph_pool")
 SECTIONS = {
     "For your playbooks": "These keep working. If a release breaks one, its changelog has the upgrade step.",
     "Internal": "These are only steps of our playbooks, and may change or disappear in any release.",
@@ -64,6 +66,15 @@ galaxy_info:
       versions: [bookworm, trixie]
 dependencies: {dependencies}
 """
+RUNTIME = """\
+---
+# Made by `make docs`.
+requires_ansible: ">=2.19.0"
+plugin_routing:
+  modules:
+{routes}action_groups:
+  all:
+{names}"""
 VERBS = """\
 # Playbooks and their variables
 
@@ -300,10 +311,14 @@ def with_table(page: Path, mark: str, lines: list[list[str]]) -> str:
 
 
 def runtime() -> str:
-    """meta/runtime.yml, with one action group of all modules, for `module_defaults: {group/cairn.hci.all: ...}`."""
-    modules = sorted(path.stem for path in ROOT.glob("plugins/modules/*.py"))
-    names = "".join(f"    - {name}\n" for name in modules)
-    return f'---\n# Made by `make docs`.\nrequires_ansible: ">=2.19.0"\naction_groups:\n  all:\n{names}'
+    """meta/runtime.yml: the action of each module that has an ENTRY and none of its own, and a group of all modules."""
+    modules = sorted(ROOT.glob("plugins/modules/*.py"))
+    routes = "".join(
+        f"    {path.stem}: {{action_plugin: cairn.hci.{'config_file' if path.stem in REPORTED else 'vm'}}}\n"
+        for path in modules
+        if "\nENTRY = " in path.read_text() and not (ROOT / "plugins/action" / path.name).exists()
+    )
+    return RUNTIME.format(routes=routes, names="".join(f"    - {path.stem}\n" for path in modules))
 
 
 def files() -> dict[Path, str]:

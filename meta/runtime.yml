@@ -1,6 +1,55 @@
 ---
 # Made by `make docs`.
 requires_ansible: ">=2.19.0"
+plugin_routing:
+  modules:
+    ceph_config: {action_plugin: cairn.hci.config_file}
+    ceph_external_pool: {action_plugin: cairn.hci.vm}
+    ceph_info: {action_plugin: cairn.hci.vm}
+    ceph_key: {action_plugin: cairn.hci.vm}
+    ceph_key_info: {action_plugin: cairn.hci.vm}
+    ceph_location: {action_plugin: cairn.hci.vm}
+    ceph_mgr: {action_plugin: cairn.hci.config_file}
+    ceph_osd: {action_plugin: cairn.hci.vm}
+    ceph_pool: {action_plugin: cairn.hci.config_file}
+    cib: {action_plugin: cairn.hci.vm}
+    cloud_init_seed: {action_plugin: cairn.hci.vm}
+    domain: {action_plugin: cairn.hci.vm}
+    domain_info: {action_plugin: cairn.hci.vm}
+    etcd_authority: {action_plugin: cairn.hci.vm}
+    etcd_certificate: {action_plugin: cairn.hci.vm}
+    etcd_member: {action_plugin: cairn.hci.vm}
+    ha_info: {action_plugin: cairn.hci.vm}
+    local_pool: {action_plugin: cairn.hci.vm}
+    mirrored_pool: {action_plugin: cairn.hci.vm}
+    nfs_pool: {action_plugin: cairn.hci.vm}
+    node_image: {action_plugin: cairn.hci.vm}
+    ovn_info: {action_plugin: cairn.hci.vm}
+    pci_device: {action_plugin: cairn.hci.vm}
+    rbd_image: {action_plugin: cairn.hci.vm}
+    rbd_image_info: {action_plugin: cairn.hci.vm}
+    rbd_trash: {action_plugin: cairn.hci.vm}
+    rbd_trash_info: {action_plugin: cairn.hci.vm}
+    restored_vm: {action_plugin: cairn.hci.vm}
+    san_access: {action_plugin: cairn.hci.vm}
+    san_pool: {action_plugin: cairn.hci.vm}
+    storage_info: {action_plugin: cairn.hci.vm}
+    tls_certificate: {action_plugin: cairn.hci.vm}
+    tls_certificate_info: {action_plugin: cairn.hci.vm}
+    vm_clone: {action_plugin: cairn.hci.vm}
+    vm_copies: {action_plugin: cairn.hci.vm}
+    vm_copy_choice: {action_plugin: cairn.hci.vm}
+    vm_disk: {action_plugin: cairn.hci.vm}
+    vm_identity: {action_plugin: cairn.hci.vm}
+    vm_migration: {action_plugin: cairn.hci.vm}
+    vm_pair: {action_plugin: cairn.hci.vm}
+    vm_power: {action_plugin: cairn.hci.vm}
+    vm_receive: {action_plugin: cairn.hci.vm}
+    vm_record: {action_plugin: cairn.hci.vm}
+    vm_rename: {action_plugin: cairn.hci.vm}
+    vm_send: {action_plugin: cairn.hci.vm}
+    vm_snapshot: {action_plugin: cairn.hci.vm}
+    vm_steps: {action_plugin: cairn.hci.vm}
 action_groups:
   all:
     - appliance_info

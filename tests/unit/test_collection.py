@@ -5,17 +5,22 @@ from __future__ import annotations
 import ast
 import re
 from collections.abc import Iterator
+from importlib import import_module
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.cairn.hci.plugins.plugin_utils.actions import reported
+from ansible_collections.cairn.hci.plugins.plugin_utils.actions.library import LibraryAction
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
 ROOT = Path(__file__).resolve().parents[2]
 MODULES = sorted(path for path in (ROOT / "plugins/modules").glob("*.py") if path.name != "__init__.py")
 # The role cairn is only a dependency of the others.
 ROLES = sorted(path for path in (ROOT / "roles").iterdir() if path.name != "cairn")
 PLUGINS = sorted((ROOT / "plugins").rglob("*.py"))
+ACTIONS = "ansible_collections.cairn.hci.plugins.action"
 MAX_FUNCTION_LINES = 40
 MAX_MODULE_LINES = 150
 
@@ -47,6 +52,16 @@ def functions(path: Path) -> Iterator[tuple[str, int]]:
 def test_the_action_group_has_every_module() -> None:
     groups = load(ROOT / "meta/runtime.yml")["action_groups"]
     assert groups == {"all": [path.stem for path in MODULES]}, "run `make docs`"
+
+
+def test_a_module_without_an_action_of_its_own_is_routed_to_the_library() -> None:
+    routes = load(ROOT / "meta/runtime.yml")["plugin_routing"]["modules"]
+    plain = [path.stem for path in MODULES if not (ROOT / "plugins/action" / path.name).exists()]
+    assert list(routes) == [name for name in plain if library.entry_of(name)], "run `make docs`"
+    for name, route in routes.items():
+        action = import_module(route["action_plugin"].replace("cairn.hci", ACTIONS)).ActionModule
+        assert issubclass(action, LibraryAction), name
+        assert issubclass(action, reported.ReportedAction) == (name in reported.KINDS), name
 
 
 @pytest.mark.parametrize("path", MODULES, ids=lambda path: path.stem)
