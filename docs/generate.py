@@ -1,4 +1,4 @@
-"""Write what can be derived: a page for each plugin and role, pages of all variables and playbooks, and metadata.
+"""Write what can be derived: a page for each role and public plugin, those of variables and playbooks, and metadata.
 
 ``python docs/generate.py`` writes the files, ``--check`` only says which are stale (status 1).
 """
@@ -11,7 +11,7 @@ import re
 import runpy
 import subprocess
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Any
 
@@ -44,10 +44,12 @@ ABILITIES = (
 STEPS = yaml.safe_load((ROOT / "docs/steps.yml").read_text())
 # The modules that share the action of config_file, which spares a call if the node's report has the answer.
 REPORTED = ("ceph_config", "ceph_mgr", "ceph_pool")
-SECTIONS = {
-    "For your playbooks": "These keep working. If a release breaks one, its changelog has the upgrade step.",
-    "Internal": "These are only steps of our playbooks, and may change or disappear in any release.",
-}
+PROMISE = "These keep working. If a release breaks one, its changelog has the upgrade step.\n"
+# The modules that the reference lists first, in this order.
+EVERYDAY = (
+    *("vm", "vm_power", "vm_migration", "vm_snapshot", "vm_snapshot_info", "vm_backup", "vm_clone", "vm_rename"),
+    *("vm_disk", "vm_export", "cluster_node", "cluster_node_info", "ha_info", "ceph_info", "node_info"),
+)
 PLAY = """\
 - hosts: {group}
   gather_facts: false
@@ -133,35 +135,30 @@ def table(head: str, options: dict[str, Any]) -> str:
     return "\n".join([f"| {head} | Type | Meaning |", "|---|---|---|", *rows(options)]) + "\n"
 
 
-def section_of(kind: str, name: str) -> str:
-    """The section of the list to which a plugin belongs, which says what it promises."""
-    return "Internal" if name.removeprefix("cairn.hci.") in STEPS.get(kind, ()) else "For your playbooks"
-
-
 def list_page(kind: str, plugins: dict[str, Any]) -> str:
-    """All plugins of a kind, by what they promise."""
-    listed: dict[str, str] = dict.fromkeys(SECTIONS, "")
-    for name, entry in sorted(plugins.items()):
-        short, text = name.removeprefix("cairn.hci."), markdown(entry["doc"]["short_description"])
-        listed[section_of(kind, name)] += f"| [`{short}`]({short}.md) | {text} |\n"
-    parts = [MADE, f"# {KINDS[kind].capitalize()}\n"]
-    for title, lines in listed.items():
-        if lines:
-            parts += [f"## {title}\n", f"{SECTIONS[title]}\n", f"| Name | Purpose |\n|---|---|\n{lines}"]
-    return "\n".join(parts)
+    """The plugins of a kind, with the everyday modules first."""
+
+    def listed(names: Iterable[str]) -> str:
+        purposes = {name: markdown(plugins[name]["doc"]["short_description"]) for name in names}
+        lines = (f"| [`{name}`]({name}.md) | {text} |\n" for name, text in purposes.items())
+        return "| Name | Purpose |\n|---|---|\n" + "".join(lines)
+
+    parts = [MADE, f"# {KINDS[kind].capitalize()}\n", PROMISE]
+    if kind != "module":
+        return "\n".join([*parts, listed(sorted(plugins))])
+    others = listed(sorted(plugins.keys() - EVERYDAY))
+    return "\n".join([*parts, "## Everyday modules\n", listed(EVERYDAY), "## Other modules\n", others])
 
 
-def plugin_page(kind: str, name: str, entry: dict[str, Any]) -> str:
+def plugin_page(name: str, entry: dict[str, Any]) -> str:
     """The page of one module or other plugin."""
     doc = entry["doc"]
     parts = [
         MADE,
-        f"# {name}\n",
+        f"# cairn.hci.{name}\n",
         f"{doc['short_description']}.\n",
         paragraphs(doc["description"]),
     ]
-    if section_of(kind, name) == "Internal":
-        parts += ["**Internal.** This is only a step of our playbooks, and may change or disappear in any release.\n"]
     if doc.get("options"):
         parts += ["## Options\n", table("Option", doc["options"])]
     if doc.get("notes"):
@@ -314,7 +311,7 @@ def runtime() -> str:
     """meta/runtime.yml: the action of each module that has an ENTRY and none of its own, and a group of all modules."""
     modules = sorted(ROOT.glob("plugins/modules/*.py"))
     routes = "".join(
-        f"    {path.stem}: {{action_plugin: cairn.hci.{'config_file' if path.stem in REPORTED else 'vm'}}}\n"
+        f"    {path.stem}: {{action_plugin: cairn.hci.{'config_file' if path.stem in REPORTED else 'step'}}}\n"
         for path in modules
         if "\nENTRY = " in path.read_text() and not (ROOT / "plugins/action" / path.name).exists()
     )
@@ -343,11 +340,12 @@ def files() -> dict[Path, str]:
         made |= {ROOT / "roles" / name / "README.md": role_page(name, spec)}
         made |= {ROOT / "roles" / name / "meta/main.yml": role_meta(name, spec)}
     for kind, title in KINDS.items():
-        for name, entry in plugins.get(kind, {}).items():
-            folder = ROOT / "docs" / title.replace(" ", "_")
-            made[folder / f"{name.removeprefix('cairn.hci.')}.md"] = plugin_page(kind, name, entry)
+        found = {name.removeprefix("cairn.hci."): entry for name, entry in plugins.get(kind, {}).items()}
+        public = {name: entry for name, entry in found.items() if name not in STEPS.get(kind, ())}
+        folder = ROOT / "docs" / title.replace(" ", "_")
+        made |= {folder / f"{name}.md": plugin_page(name, entry) for name, entry in public.items()}
         if kind in STEPS:
-            made[ROOT / "docs" / title / "README.md"] = list_page(kind, plugins[kind])
+            made[folder / "README.md"] = list_page(kind, public)
     return made
 
 

@@ -30,13 +30,13 @@ def ensure() -> Path:
 
 
 def _run_module(options: dict[str, object]) -> None:
-    """Run the module with Ansible's own Python, which has pycdlib, and with the sources of the guests' release."""
+    """Run the step with Ansible's own Python, which has pycdlib, and with the sources of the guests' release."""
     with tempfile.TemporaryDirectory() as name:
         sources, settings, playbook = (Path(name, file) for file in ("sources.list", "apt.conf", "build.yml"))
         sources.write_text("".join(f"{line}\n" for line in host.apt_sources(RELEASE)))
         settings.write_text(f'Dir::Etc::sourcelist "{sources}";\nDir::Etc::sourceparts "/dev/null";\n')
         # Without the tag, Ansible would look for templates in the scripts.
-        task = f"cairn.hci.tiny_guest: !unsafe {json.dumps(options)}"
+        task = f"cairn.hci.step: !unsafe {json.dumps({'tiny_guest': options})}"
         playbook.write_text(f"- hosts: localhost\n  gather_facts: false\n  tasks:\n    - {task}\n")
         environment = (f"APT_CONFIG={settings}", f"ANSIBLE_COLLECTIONS_PATH={host.REPOSITORY / 'collections'}")
         host.run("env", *environment, host.ansible("ansible-playbook"), "-i", ",", playbook, stdin="")

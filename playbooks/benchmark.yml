@@ -19,10 +19,11 @@
       no_log: true
 
     - name: Start the probes
-      cairn.hci.benchmark_probe:
-        # A witness may be behind a thin line.
-        addresses: "{{ {} if only | default('') == 'storage' or lookup('cairn.hci.checked', 'ha_witness', strict=false) else benchmark_addresses }}"
-        token: "{{ benchmark_token }}"
+      cairn.hci.step:
+        benchmark_probe:
+          # A witness may be behind a thin line.
+          addresses: "{{ {} if only | default('') == 'storage' or lookup('cairn.hci.checked', 'ha_witness', strict=false) else benchmark_addresses }}"
+          token: "{{ benchmark_token }}"
       vars:
         benchmark_addresses:
           storage: "{{ ansible_facts.cairn_node.hosts[inventory_hostname] | default('') }}"

@@ -69,7 +69,8 @@
   gather_facts: false
   tasks:
     - name: Wait for a majority of etcd
-      cairn.hci.storage_info:
+      cairn.hci.step:
+        storage_info:
       register: start_etcd
       until: start_etcd.storage.answers | default(false)
       retries: 60

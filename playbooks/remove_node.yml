@@ -55,14 +55,16 @@
   vars_files: [node/vars.yml]
   tasks:
     - name: Remove the node's monitor, Ceph manager and CRUSH bucket
-      cairn.hci.ceph_host:
-        hosts: "{{ node_names | cairn.hci.named }}"
+      cairn.hci.step:
+        ceph_host:
+          hosts: "{{ node_names | cairn.hci.named }}"
       # Check mode has not removed the OSDs.
       when: not ansible_check_mode and ansible_facts.cairn_node.has_ceph and ansible_facts.cairn_node.ceph.external is none
 
     - name: Remove the node from etcd
-      cairn.hci.etcd_member:
-        members: "{{ node_names | cairn.hci.named({'state': 'absent'}) }}"
+      cairn.hci.step:
+        etcd_member:
+          members: "{{ node_names | cairn.hci.named({'state': 'absent'}) }}"
       when: not ansible_facts.cairn_node.has_ceph
 
     - name: Remove the node's certificate

@@ -44,10 +44,11 @@
           failed_when: false
 
         - name: Collect versions, status, journals and configuration
-          cairn.hci.support_info:
-            hours: "{{ support_hours }}"
-            mib: "{{ support_mib }}"
-            timeout: "{{ support_seconds }}"
+          cairn.hci.step:
+            support_info:
+              hours: "{{ support_hours }}"
+              mib: "{{ support_mib }}"
+              timeout: "{{ support_seconds }}"
           become: *become
           timeout: "{{ 20 * support_seconds }}"
           register: support_found

@@ -111,8 +111,9 @@
   gather_facts: false
   tasks:
     - name: Require Ceph 18
-      cairn.hci.ceph_release:
-        name: reef
+      cairn.hci.step:
+        ceph_release:
+          name: reef
       when:
         - _upgrade.later | length == 0 and not (ansible_check_mode and _upgrade.now | length > 0)
         - ansible_facts.cairn_node.has_ceph and ansible_facts.cairn_node.ceph.external is none

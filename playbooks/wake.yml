@@ -11,8 +11,9 @@
   gather_facts: false
   tasks:
     - name: Switch the nodes on, and wait until they can take VMs
-      cairn.hci.awake_node:
-        nodes: "{{ groups['nodes'] | cairn.hci.named }}"
+      cairn.hci.step:
+        awake_node:
+          nodes: "{{ groups['nodes'] | cairn.hci.named }}"
       register: wake_done
 
     - name: Fail if a node has not come back earlier

@@ -193,24 +193,24 @@ first:
   - {what: the service of mirrored pools, run: [test-mirrored], paths: ["roles/pools/*/*{mirrored,drbd}*"]}
   - what: pools outside Ceph
     run: [test-pools]
-    paths: [roles/pools, plugins/module_utils/pools/nfs, plugins/modules/nfs_pool.py, "plugins/*/{look/pools,storage/kinds,vm/holders}.py"]
+    paths: [roles/pools, plugins/module_utils/pools/nfs, "plugins/*/{steps/nfs_pool,look/pools,storage/kinds,vm/holders}.py"]
   - {what: volumes at a start or a migration, run: [test-pools], paths: ["plugins/module_utils/{agent/volumes,migrate/disks}.py"]}
   - what: backups and restores outside Ceph
     run: [test-pools]
     paths: ["plugins/module_utils/{backup/served,libvirt/pull,restore/copied,selftest/pools}.py"]
   - what: mirrored pools
     run: [test-mirrored]
-    paths: ["plugins/module_utils/{pools/mirrored,pools/lvm,agent/mirrored.py}", plugins/modules/mirrored_pool.py]
+    paths: ["plugins/module_utils/{pools/mirrored,pools/lvm,agent/mirrored.py,steps/mirrored_pool.py}"]
   - what: moves and choices of copies
     run: [test-mirrored]
-    paths: ["plugins/*/{migrate/copies,verbs/copies,vm_copies,vm_copy_choice}.py", "playbooks/vm/{pair,choose_copy}.yml"]
+    paths: ["plugins/*/{migrate/copies,verbs/copies,steps/vm_copies,steps/vm_copy_choice}.py", "playbooks/vm/{pair,choose_copy}.yml"]
   - {what: base images without Ceph, run: [test-mirrored], paths: [plugins/module_utils/base_images]}
   - what: etcd
     run: [test-mirrored]
-    paths: [roles/etcd, "plugins/*/{etcd.py,etcd_*,store/etcd*,agent/etcd_mark.py}"]
+    paths: [roles/etcd, "plugins/*/{etcd.py,steps/etcd_*,store/etcd*,agent/etcd_mark.py}"]
   - what: pools on LVM
     run: [test-pools]
-    paths: ["plugins/module_utils/{pools/local,pools/san,agent/san.py,disk/erasing.py}", "plugins/modules/{local_pool,san_access,san_pool}.py"]
+    paths: ["plugins/module_utils/{pools/local,pools/san,agent/san.py,disk/erasing.py}", "plugins/*/steps/{local_pool,san_*}.py"]
   - {what: its inventory, run: [test-release], paths: [tests/lab/inventories/release.yml]}
   - {what: its inventory, run: [test-rooms], paths: ["tests/lab/inventories/{reports,rooms}.yml"]}
   - {what: its inventory, run: [test-second-year], paths: [tests/lab/inventories/second_year.yml]}
@@ -221,7 +221,7 @@ first:
   # Installation
   - what: the installer (the suite is skipped without KVM)
     run: [test-installer]
-    paths: [installer, roles/installer, "plugins/*/{installer,installation.py}"]
+    paths: [installer, roles/installer, "plugins/*/{installer,steps/installation.py}"]
   - what: servers that boot from the manager
     run: [test-fourth]
     paths: ["manager/cairn/server/{,web/pages/}newcomers.py", "roles/manager/*/*pxe*"]
@@ -240,17 +240,17 @@ first:
     run: [test-adoption]
     paths:
       - playbooks/{adopt.yml,steps/adoption.yml,steps/consent.yml}
-      - plugins/*/{adoption,planning/adoption.py,ceph_adoption*,ceph_ansible*}
+      - plugins/*/{adoption,planning/adoption.py,ceph_adoption*,{,steps/}ceph_ansible*}
       - roles/ceph/tasks/{adopt*,ceph_ansible.yml}
       - tests/lab/harness/adoption.py
   - what: the upgrade of Debian
     run: ["test-long:upgrade"]
-    paths: ["playbooks/{,rolling/}upgrade*", "roles/base/*/*upgrade*", plugins/modules/debian_release.py, plugins/module_utils/node/release.py]
+    paths: ["playbooks/{,rolling/}upgrade*", "roles/base/*/*upgrade*", "plugins/module_utils/{steps/debian_release,node/release}.py"]
   - {what: whose Ceph the nodes have, run: [test-reinstall], paths: [plugins/plugin_utils/cluster/ceph.py, plugins/module_utils/ceph/owner.py]}
   - {what: new nodes, run: [test-joining], paths: [plugins/plugin_utils/cluster/members.py, "plugins/module_utils/{ceph/mon,libvirt/cpu}.py"]}
   - what: the removal of nodes
     run: [test-removal]
-    paths: ["playbooks/{remove_node.yml,replace_node.yml,node}", "plugins/modules/{ceph_host,ceph_purge}.py", "plugins/module_utils/ceph/host.py"]
+    paths: ["playbooks/{remove_node.yml,replace_node.yml,node}", "plugins/module_utils/{steps/ceph_host,steps/ceph_purge,ceph/host}.py"]
 
   # What needs a kernel or emulated hardware
   - what: storage VMs
@@ -298,13 +298,13 @@ first:
     paths:
       - playbooks/{vm/{send,receive,move_to_cluster},steps/ticket}.yml
       - manager/cairn/server/moves
-      - plugins/*/{relocation,operations/custody.py,verbs/courier.py,{verbs,vm}/relocation.py,{vm_send,vm_receive,cluster_move}.py}
+      - plugins/*/{relocation,operations/custody.py,verbs/courier.py,{verbs,vm}/relocation.py,{steps/vm_send,steps/vm_receive,cluster_move}.py}
   - what: the second cluster
     run: [test-mirror]
-    paths: [roles/mirror, "playbooks/vm/{mirror,demote.yml,promote.yml,resync.yml}", "plugins/*/*mirror*", plugins/plugin_utils/vm/mirror.py]
+    paths: [roles/mirror, "playbooks/vm/{mirror,demote.yml,promote.yml,resync.yml}", "plugins/*/{,steps/}*mirror*", plugins/plugin_utils/vm/mirror.py]
   - what: restores
     run: ["test-backup:restore"]
-    paths: ["playbooks/{vm,steps}/restore*", "plugins/*/{restore*,recovery.py,pools/filling.py,pools/ceph/filling.py}", "roles/backup/files/cairn-restore*"]
+    paths: ["playbooks/{vm,steps}/restore*", "plugins/*/{{,steps/}restore*,recovery.py,pools/{,ceph/}filling.py}", "roles/backup/files/cairn-restore*"]
   - what: backups
     run: ["test-backup:backup"]
     paths:
@@ -317,11 +317,11 @@ first:
     run: [test-vmware]
     paths:
       - playbooks/vm/{*_vmware.yml,foreign/read_vmware.yml}
-      - plugins/*/{vsphere*,image/vmx.py,transfer/virtio.py,transfer/vsphere.py,verbs/vmware.py}
+      - plugins/*/{vsphere*,steps/vsphere*,image/vmx.py,transfer/virtio.py,transfer/vsphere.py,verbs/vmware.py}
   - what: imports from XCP-ng
     run: ["test-disks:xen"]
-    paths: ["plugins/module_utils/*/{xapi*,xva*}", plugins/modules/xapi_vm.py, "playbooks/vm/foreign/*_pool.yml"]
-  - {what: the hardware of new VMs, run: ["test-disks:hardware"], paths: ["plugins/*/{secure_boot*,*/secure_boot.py,*/hardware.py}"]}
+    paths: ["plugins/module_utils/*/{xapi*,xva*}", "playbooks/vm/foreign/*_pool.yml"]
+  - {what: the hardware of new VMs, run: ["test-disks:hardware"], paths: ["plugins/*/{steps/secure_boot*,*/secure_boot.py,*/hardware.py}"]}
   - what: guests without cloud-init
     run: ["test-disks:guests"]
     paths: ["plugins/*/{agent/*tpm.py,vm/foreign*,vm_rename.py}", playbooks/vm/rename.yml]
@@ -330,10 +330,10 @@ first:
     paths:
       - playbooks/vm/{clone.yml,export.yml,foreign,import.yml,rollback.yml,*snapshot*}
       - plugins/module_utils/{image,pools,snapshot,transfer}
-      - plugins/*/{appliance_info.py,foreign*,import*,rbd_import.py,vm_clone.py,vm_disk.py,vm_export.py,vm_snapshot*}
+      - plugins/*/{appliance_info.py,foreign*,import*,steps/rbd_import.py,vm_clone.py,vm_disk.py,vm_export.py,vm_snapshot*}
       - tests/lab/harness/pair.py
   - {what: the trash, run: ["test-day:away"], paths: ["playbooks/*trash.yml", plugins/module_utils/trash, "plugins/*/{rbd_trash*,trash_table.yml}"]}
-  - {what: an external Ceph, run: ["test-services:external"], paths: ["roles/ceph/*/external*", "plugins/*/{ceph/external.py,ceph_external_pool.py}"]}
+  - {what: an external Ceph, run: ["test-services:external"], paths: ["roles/ceph/*/external*", "plugins/*/{ceph/external,steps/ceph_external_pool}.py"]}
   - what: storage for others
     run: ["test-services:services"]
     paths: [roles/services, playbooks/client.yml, "plugins/*/{services,agent/start_nfs.py,ceph_fs.py,ceph_share.py,s3_user.py}", tests/lab/harness/gateways.py]
@@ -361,7 +361,7 @@ first:
     run: ["test-night:night"]
     paths:
       - playbooks/{balance,wake,steps/wake}.yml
-      - plugins/*/{balance*,schedule,awake_node.py,ha/schedule.py,pacemaker/balance.py,pacemaker/sleep.py}
+      - plugins/*/{balance*,schedule,steps/awake_node.py,ha/schedule.py,pacemaker/balance.py,pacemaker/sleep.py}
       - roles/ha/*/*schedule*
   - {what: the UPS, run: ["test-field:power"], paths: ["plugins/*/{agent/power,ha/ups}.py", "roles/ha/*/ups*"]}
   - what: fencing and the guard
@@ -386,10 +386,10 @@ first:
     paths: ["playbooks/rotate*", "plugins/*/{tls_certificate*,certificates.py,libvirt/certificate.py}", "tests/lab/harness/{certificates,leaks}.py"]
   - what: reports and the benchmark
     run: ["test-rooms:reports"]
-    paths: ["playbooks/{benchmark,report}.yml", "plugins/*/{benchmark*,*usage*,reports.py}"]
+    paths: ["playbooks/{benchmark,report}.yml", "plugins/*/{{,steps/}benchmark*,*usage*,reports.py}"]
   - what: the self-test
     run: [test-selftest]
-    paths: [roles/selftest, playbooks/selftest.yml, "plugins/*/{selftest*,tiny*}", lab/tiny_image.py, tests/lab/harness/selftest.py]
+    paths: [roles/selftest, playbooks/selftest.yml, "plugins/*/{,steps/}{selftest*,tiny*}", lab/tiny_image.py, tests/lab/harness/selftest.py]
 
   # The manager
   - what: logins, certificates, uploads and alerts
@@ -426,6 +426,6 @@ first:
       - playbooks/{site.yml,status.yml,support.yml,verify.yml,steps,vars,vm/power.yml}
       - plugins/{action,callback,filter,inventory,lookup,modules}
       - plugins/plugin_utils/{actions,capacity,cluster,common,ha,internals,planning,read,reports,runs,storage,support,verbs,vm}
-      - plugins/module_utils/{*.py,agent,ceph,ha,health,libvirt,look,node,pacemaker,rbd,store,support}
+      - plugins/module_utils/{*.py,agent,ceph,ha,health,libvirt,look,node,pacemaker,rbd,steps,store,support}
       - tests/integration
   - {what: what every test on a lab uses, run: [test-wide], paths: [lab, "tests/lab/{conftest.py,harness}"]}

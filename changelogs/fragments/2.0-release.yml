@@ -26,6 +26,5 @@ removed_features:
   - domain, vm - They no longer warn of defaults that differ from those of 0.1. Delete ``warn_of_defaults`` from your tasks.
   - >-
     The internal filters ``cluster_problems``, ``disk_replacement``, ``ending``, ``upgrade_order`` and ``waiting_updates`` are gone. Run ``status.yml``
-    or ``verify.yml``, and ``replace_disk.yml`` or ``upgrade.yml`` with ``--check``. All modules and filters that the reference lists as internal may
-    change in any release.
+    or ``verify.yml``, and ``replace_disk.yml`` or ``upgrade.yml`` with ``--check``.
   - manager - ``Client.power`` needs a manager of 1.1.0 or later. Upgrade the manager before its clients.

@@ -36,8 +36,9 @@
           when: cairn_plan.ceph is not none
 
         - name: Find out whether etcd keeps its majority
-          cairn.hci.etcd_member:
-            members: "{{ node_names | cairn.hci.named({'state': 'absent'}) }}"
+          cairn.hci.step:
+            etcd_member:
+              members: "{{ node_names | cairn.hci.named({'state': 'absent'}) }}"
           register: node_unvoted
           check_mode: true
           changed_when: false

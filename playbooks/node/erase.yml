@@ -149,8 +149,9 @@
     - ansible_facts.cairn_node.services['cairn-guard.service'].running
 
 - name: Erase the storage with all its data
-  cairn.hci.ceph_purge:
-    fsid: "{{ ansible_facts.cairn_node.ceph.fsid }}"
+  cairn.hci.step:
+    ceph_purge:
+      fsid: "{{ ansible_facts.cairn_node.ceph.fsid }}"
   when: ansible_facts.cairn_node.ceph.fsid is not none
 
 - name: Stop cairn-stored

@@ -9,9 +9,10 @@
   when: ansible_facts.cairn_node.has_ceph and ansible_facts.cairn_node.ceph.external is none
 
 - name: Fail if the majority of etcd needs this node
-  cairn.hci.etcd_member:
-    name: "{{ inventory_hostname }}"
-    state: absent
+  cairn.hci.step:
+    etcd_member:
+      name: "{{ inventory_hostname }}"
+      state: absent
   delegate_to: "{{ speaker }}"
   check_mode: true
   changed_when: false

@@ -7,8 +7,9 @@
     rolling_quiet: "{{ [rolling_seconds | int, 30] | min }}"
   block:
     - name: Check etcd and the copies of this node's volumes
-      cairn.hci.storage_info:
-        wait: "{{ rolling_quiet }}"
+      cairn.hci.step:
+        storage_info:
+          wait: "{{ rolling_quiet }}"
       register: rolling_storage
 
     - name: Wait for what is missing
@@ -19,8 +20,9 @@
             msg: "{{ inventory_hostname }} waits up to {{ rolling_seconds }} s: {{ rolling_storage.storage.missing | join(' ') }}"
 
         - name: Wait until nothing is missing
-          cairn.hci.storage_info:
-            wait: "{{ rolling_seconds | int - rolling_quiet | int }}"
+          cairn.hci.step:
+            storage_info:
+              wait: "{{ rolling_seconds | int - rolling_quiet | int }}"
           register: rolling_awaited
 
         - name: Fail if something is still missing

@@ -1,8 +1,9 @@
 ---
 # The part of balance.yml that gives VMs other pairs.
 - name: Move the copies, and wait until they have caught up
-  cairn.hci.vm_copies:
-    vms: "{{ balance_found.balance.copies }}"
+  cairn.hci.step:
+    vm_copies:
+      vms: "{{ balance_found.balance.copies }}"
 
 - name: Migrate the VMs to their new copies
   ansible.builtin.include_tasks: ../steps/migrate.yml

@@ -1,9 +1,10 @@
 ---
 - name: Check that the backup can be restored
-  cairn.hci.restored_vm: &restore
-    name: "{{ over }}"
-    point: "{{ hostvars[_asked.speaker].restore_from.id }}"
-    over: true
+  cairn.hci.step:
+    restored_vm: &restore
+      name: "{{ over }}"
+      point: "{{ hostvars[_asked.speaker].restore_from.id }}"
+      over: true
   check_mode: true
 
 - name: Get the time of the node
@@ -22,8 +23,9 @@
     storage_vms: "{{ groups['storage_vms'] | default([]) }}"
 
 - name: Move the old disks to the trash, and restore those of the backup
-  cairn.hci.restored_vm:
-    <<: *restore
+  cairn.hci.step:
+    restored_vm:
+      <<: *restore
 
 - name: Start the VM, unless somebody has switched it off meanwhile
   cairn.hci.vm_power:

@@ -13,9 +13,10 @@
     wake_others: "{{ groups['nodes'] | reject('in', wake_names) }}"
   tasks:
     - name: Switch the nodes on, and wait until they can take VMs
-      cairn.hci.awake_node:
-        nodes: "{{ groups['nodes'] | cairn.hci.named }}"
-        timeout: 0
+      cairn.hci.step:
+        awake_node:
+          nodes: "{{ groups['nodes'] | cairn.hci.named }}"
+          timeout: 0
       register: wake_tried
       throttle: 1
       ignore_unreachable: true

@@ -17,8 +17,9 @@
   max_fail_percentage: 0
   tasks:
     - name: Get the state of this node's copy
-      cairn.hci.vm_copy_choice:
-        name: "{{ vm }}"
+      cairn.hci.step:
+        vm_copy_choice:
+          name: "{{ vm }}"
       register: copy_side
 
     - name: Check the choice
@@ -33,8 +34,9 @@
       run_once: true
 
     - name: Keep this node's copy, and discard the other
-      cairn.hci.vm_copy_choice:
-        name: "{{ vm }}"
-        keep: true
-        by: "{{ awx_user_name | default(lookup('ansible.builtin.env', 'USER'), true) }}"
+      cairn.hci.step:
+        vm_copy_choice:
+          name: "{{ vm }}"
+          keep: true
+          by: "{{ awx_user_name | default(lookup('ansible.builtin.env', 'USER'), true) }}"
       when: inventory_hostname in copy_choice.keeping

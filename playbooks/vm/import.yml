@@ -111,8 +111,9 @@
         checks: [import_node]
 
     - name: Choose the pair of nodes for disks in a mirrored pool
-      cairn.hci.vm_pair:
-        pairs: "{{ import_pairs }}"
+      cairn.hci.step:
+        vm_pair:
+          pairs: "{{ import_pairs }}"
       vars:
         import_pairs: "{{ cairn_plan.new_pairs | selectattr('name', 'equalto', vm) }}"
       delegate_to: "{{ import_from.host if import_from.kind == 'node' else inventory_hostname }}"
@@ -120,9 +121,10 @@
 
     # Before the old machine is stopped.
     - name: Check that the disks can be created
-      cairn.hci.rbd_import:
-        machine: "{{ vm }}"
-        disks: "{{ import_machine.disks | cairn.hci.import_disks(import_images, import_copies, import_later) }}"
+      cairn.hci.step:
+        rbd_import:
+          machine: "{{ vm }}"
+          disks: "{{ import_machine.disks | cairn.hci.import_disks(import_images, import_copies, import_later) }}"
       vars:
         import_later: "{{ (import_from.kind in ['libvirt', 'proxmox']) | ternary(['unknown'] + [0] * (import_machine.disks | length), []) }}"
       check_mode: true
@@ -132,9 +134,10 @@
 
     # Otherwise, a repetition would take the disks for those of a removed VM.
     - name: Give the VM an identity
-      cairn.hci.vm_identity:
-        vms: "{{ cairn_plan.identities | selectattr('name', 'equalto', vm) }}"
-        pool: "{{ cairn_plan.vm_pool }}"
+      cairn.hci.step:
+        vm_identity:
+          vms: "{{ cairn_plan.identities | selectattr('name', 'equalto', vm) }}"
+          pool: "{{ cairn_plan.vm_pool }}"
 
     - name: Stop the old machine in its pool
       ansible.builtin.include_tasks: foreign/stop_pool.yml
@@ -150,10 +153,11 @@
 
     # Those of an XVA, or outside Ceph, are copied here. All others can be used at once.
     - name: Create the images
-      cairn.hci.rbd_import:
-        machine: "{{ vm }}"
-        disks: "{{ import_options }}"
-        xapi: "{{ import_pool if import_from.kind == 'xcpng' else omit }}"
+      cairn.hci.step:
+        rbd_import:
+          machine: "{{ vm }}"
+          disks: "{{ import_options }}"
+          xapi: "{{ import_pool if import_from.kind == 'xcpng' else omit }}"
       # With pipelining, no password is written to a file.
       vars:
         ansible_pipelining: true
@@ -175,9 +179,10 @@
   vars: *vars
   tasks:
     - name: Copy the disks
-      cairn.hci.rbd_import:
-        machine: "{{ vm }}"
-        disks: "{{ import_options | map('combine', {'copied': true}) }}"
+      cairn.hci.step:
+        rbd_import:
+          machine: "{{ vm }}"
+          disks: "{{ import_options | map('combine', {'copied': true}) }}"
       delegate_to: "{{ import_from.host if import_from.kind == 'node' else inventory_hostname }}"
 
     - name: Remove what the import needed

@@ -60,26 +60,29 @@
 
     # Each node must have room before any begins.
     - name: Check that the disks fit
-      cairn.hci.vsphere_import:
-        vsphere: "{{ vmware_login }}"
-        vms: "{{ vmware_share }}"
+      cairn.hci.step:
+        vsphere_import:
+          vsphere: "{{ vmware_login }}"
+          vms: "{{ vmware_share }}"
       check_mode: true
       changed_when: false
       when: vmware_share | length > 0 and vmware_shared.readers | length > 1
 
     # Otherwise, a repetition would take the disks for those of removed VMs.
     - name: Give the VMs identities
-      cairn.hci.vm_identity:
-        vms: "{{ cairn_plan.identities | selectattr('name', 'in', vmware_shared.shares.values() | flatten | map(attribute='name') | list) }}"
-        pool: "{{ cairn_plan.vm_pool }}"
+      cairn.hci.step:
+        vm_identity:
+          vms: "{{ cairn_plan.identities | selectattr('name', 'in', vmware_shared.shares.values() | flatten | map(attribute='name') | list) }}"
+          pool: "{{ cairn_plan.vm_pool }}"
       delegate_to: "{{ cairn_plan.speaker }}"
       run_once: true
 
     - name: Shut the old machines down, and create the disks
-      cairn.hci.vsphere_import:
-        vsphere: "{{ vmware_login }}"
-        vms: "{{ vmware_share }}"
-        shutdown_timeout: "{{ shutdown_timeout | default(300, true) }}"
+      cairn.hci.step:
+        vsphere_import:
+          vsphere: "{{ vmware_login }}"
+          vms: "{{ vmware_share }}"
+          shutdown_timeout: "{{ shutdown_timeout | default(300, true) }}"
       when: vmware_share | length > 0
       register: vmware_prepared
 
@@ -105,10 +108,11 @@
             vmware_unstarted: "{{ ansible_failed_result.msg | default('') }}"
 
     - name: Copy the disks while the VMs run
-      cairn.hci.vsphere_import:
-        vsphere: "{{ vmware_login }}"
-        vms: "{{ vmware_copies }}"
-        copied: true
+      cairn.hci.step:
+        vsphere_import:
+          vsphere: "{{ vmware_login }}"
+          vms: "{{ vmware_copies }}"
+          copied: true
       when: vmware_copies | length > 0 and not ansible_check_mode
       register: vmware_copied
       # The lines for the inventory come first; the last task fails with this error.

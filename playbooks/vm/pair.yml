@@ -19,8 +19,9 @@
         msg: "{{ _asked.report }}"
 
     - name: Copy the disks to their new nodes
-      cairn.hci.vm_copies:
-        vms: "{{ _asked.copies }}"
-        wait: "{{ copy_timeout | default(86400) | int(86400) }}"
-        by: "{{ awx_user_name | default(lookup('ansible.builtin.env', 'USER'), true) }}"
+      cairn.hci.step:
+        vm_copies:
+          vms: "{{ _asked.copies }}"
+          wait: "{{ copy_timeout | default(86400) | int(86400) }}"
+          by: "{{ awx_user_name | default(lookup('ansible.builtin.env', 'USER'), true) }}"
       when: _asked.copies | length > 0

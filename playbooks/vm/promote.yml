@@ -32,10 +32,11 @@
     promote_names: "{{ vms | default([]) | cairn.hci.comma_separated }}"
   tasks:
     - name: Make the copies of the disks usable
-      cairn.hci.mirrored_vm:
-        vms: "{{ promote_names | cairn.hci.named({'role': 'primary'}) }}"
-        lost: "{{ lost | default(omit, true) }}"
-        wait: "{{ mirror_timeout | default(3600) | int(3600) }}"
+      cairn.hci.step:
+        mirrored_vm:
+          vms: "{{ promote_names | cairn.hci.named({'role': 'primary'}) }}"
+          lost: "{{ lost | default(omit, true) }}"
+          wait: "{{ mirror_timeout | default(3600) | int(3600) }}"
       # The VMs' variables may have passwords, and AWX keeps the results of all tasks.
       no_log: true
       failed_when: false

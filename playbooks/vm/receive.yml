@@ -17,9 +17,10 @@
   gather_facts: false
   tasks:
     - name: Take or delete the copy
-      cairn.hci.vm_receive:
-        name: "{{ _asked.vm }}"
-        ticket: "{{ ticket | default('', true) }}"
+      cairn.hci.step:
+        vm_receive:
+          name: "{{ _asked.vm }}"
+          ticket: "{{ ticket | default('', true) }}"
       register: receive_done
 
     - name: Find out what is left to do
@@ -51,13 +52,14 @@
       register: _planned
 
     - name: Check the processor, the room and the pools
-      cairn.hci.vm_receive: &offer
-        name: "{{ _asked.vm }}"
-        ticket: "{{ ticket }}"
-        place:
-          address: "{{ ansible_host | default(inventory_hostname) }}"
-          step: "{{ _planned.step }}"
-          declared: {variables: "{{ _asked.variables }}", group: "{{ _asked.group }}", ruled: "{{ _planned.ruled }}"}
+      cairn.hci.step:
+        vm_receive: &offer
+          name: "{{ _asked.vm }}"
+          ticket: "{{ ticket }}"
+          place:
+            address: "{{ ansible_host | default(inventory_hostname) }}"
+            step: "{{ _planned.step }}"
+            declared: {variables: "{{ _asked.variables }}", group: "{{ _asked.group }}", ruled: "{{ _planned.ruled }}"}
       check_mode: true
       changed_when: false
       failed_when: false
@@ -86,7 +88,8 @@
   gather_facts: false
   tasks:
     - name: Make the disks, and listen for the other cluster
-      cairn.hci.vm_receive: *offer
+      cairn.hci.step:
+        vm_receive: *offer
       register: receive_begun
 
     - name: Say what comes next

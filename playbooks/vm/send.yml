@@ -17,12 +17,13 @@
   gather_facts: false
   tasks:
     - name: Take the next step of the move
-      cairn.hci.vm_send:
-        name: "{{ _asked.vm }}"
-        ticket: "{{ ticket | default('', true) }}"
-        variables: "{{ _asked.variables }}"
-        cancel: "{{ cancel | default(false, true) | bool }}"
-        lost: "{{ lost | default('', true) }}"
+      cairn.hci.step:
+        vm_send:
+          name: "{{ _asked.vm }}"
+          ticket: "{{ ticket | default('', true) }}"
+          variables: "{{ _asked.variables }}"
+          cancel: "{{ cancel | default(false, true) | bool }}"
+          lost: "{{ lost | default('', true) }}"
       register: send_done
 
     - name: Show what stays behind

@@ -32,6 +32,7 @@ ASK_NODE = f"cd {copies.FOLDER} && newest=$(ls *.bundle | tail -n 1) && send $ne
 class ActionModule(ActionBase):
     """What the servers send stays in files, because AWX keeps the results of all tasks."""
 
+    # `step`: ask gets the manager's inventory; choose takes that instead of the project's, if people have changed it.
     _VALID_ARGS = frozenset(("step",))
 
     def run(self, tmp: str | None = None, task_vars: Object | None = None) -> Object:

@@ -19,6 +19,7 @@ class ActionModule(Dialog):
     """Fail with all that speaks against it."""
 
     BYPASS_HOST_LOOP = True
+    # `surveys` are the results of ceph_adoption_info by node. `confirm` is the ID of the cluster, as consent.
     _VALID_ARGS = frozenset(("surveys", "confirm"))
 
     def hold(self, options: Object) -> Object:

@@ -35,6 +35,7 @@ class ActionModule(Dialog):
     """Write the inventory, unless there is one, and return the cluster's ID."""
 
     BYPASS_HOST_LOOP = True
+    # `answers` has the results of node_info and ceph_adoption_info for each host. `checkout` is ceph-ansible's.
     _VALID_ARGS = frozenset(("answers", "inventory", "checkout"))
 
     def hold(self, options: Object) -> Object:

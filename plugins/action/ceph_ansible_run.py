@@ -49,6 +49,7 @@ class ActionModule(Dialog):
     """Its roles, settings and variables would clash with ours, so this is a run of its own."""
 
     BYPASS_HOST_LOOP = True
+    # With `trial`, only check that it finds its playbook, roles and collections.
     _VALID_ARGS = frozenset(("trial",))
 
     def hold(self, options: Object) -> Object:

@@ -38,6 +38,7 @@ def shared_options() -> list[str]:
 class ActionModule(Dialog):
     """Each cluster has a run of its own, with its own inventory, lock and rights."""
 
+    # `to` is the other cluster's inventory. `answers` are the variables of receive.yml.
     _VALID_ARGS = frozenset(("vm", "to", "answers", "cancel"))
 
     def hold(self, options: Object) -> Object:

@@ -10,7 +10,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.actions.confirmed import
 
 
 class ActionModule(ConfirmedAction):
-    """Runs the module firewall."""
+    """Runs the step firewall."""
 
     module = "firewall"
 

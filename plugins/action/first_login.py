@@ -25,6 +25,7 @@ LEAST = 3
 class ActionModule(Dialog):
     """Return the logins, or all errors at once."""
 
+    # `user` can log in where root can't. The result has the passwords, so the task needs no_log.
     _VALID_ARGS = frozenset(("servers", "names", "inventory", "user", "password", "root_password"))
 
     def hold(self, options: Object) -> Object:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Run the module health_info from the library of the node. For a status, a node that doesn't answer is a failure."""
+"""Run the step health_info from the library of the node. For a status, a node that doesn't answer is a failure."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs the module node_library with the controller's code."""
+"""Runs the step node_library with the controller's code."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.cairn.hci.plugins.module_utils import library
 from ansible_collections.cairn.hci.plugins.module_utils.node.versions import pack
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.plugin_utils.actions.library import sendable
 from ansible_collections.cairn.hci.plugins.plugin_utils.internals.tasks import remote_folder
 
 
@@ -21,7 +22,8 @@ class ActionModule(ActionBase):
         """Return the module's result."""
         result: Object = super().run(tmp, task_vars)
         code = "" if self._task.check_mode else pack(Path(library.__file__).parent)
-        result |= self._execute_module(module_args={"digest": library.digest(), "code": code}, task_vars=task_vars)
+        options = {"digest": library.digest(), "code": code}
+        result |= self._execute_module(sendable("node_library"), options, task_vars=task_vars)
         self._remove_tmp_path(remote_folder(self._connection))
         node = (task_vars or {}).get("ansible_facts", {}).get("cairn_node")
         if node and not result.get("failed") and not self._task.delegate_to:

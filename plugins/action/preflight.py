@@ -63,6 +63,10 @@ class ActionModule(ActionBase):
 
     BYPASS_HOST_LOOP = True
     _requires_connection = False
+    # `leaving` nodes are planned as if they did not exist, and `moving` ones leave and join again. `receiving` VMs get
+    # room. `others` has node_info's results for nodes outside the play. `empty_disks` are lost volumes to create again.
+    # `facts` also sets cairn_plan as a fact, which is slow. The switches allow what is otherwise refused; with
+    # `repairing`, a full pool or quota is only a warning, but quotas hold with `restoring`.
     _VALID_ARGS = frozenset(("leaving", "moving", "receiving", "others", "facts", "empty_disks")) | frozenset(
         ("installing", "upgrading", "repairing", "restoring", "adopting", "new_manager")
     )

@@ -42,6 +42,7 @@ FOR_NEW = ("manager", "disks", "storage", "storage_vms", "storage_addresses")
 class ActionModule(Dialog):
     """Return the inventory that people have agreed to."""
 
+    # `servers` has each one's address, name, and results of node_info and server_info. `confirm` spares the question.
     _VALID_ARGS = frozenset(("servers", "inventory", "bmc", "image", "confirm", "passphrase", *FOR_NEW))
 
     def hold(self, options: Object) -> Object:

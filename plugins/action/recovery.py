@@ -32,6 +32,7 @@ def answers_ssh(address: str) -> bool:
 class ActionModule(Dialog):
     """Return what the modules first_login and proposal return for a new cluster."""
 
+    # `node` is the address of any node, and `file` the recovery file. Nothing in `inventory` is overwritten.
     _VALID_ARGS = frozenset(("node", "file", "inventory", "passphrase", "confirm"))
 
     def hold(self, options: Object) -> Object:

@@ -18,6 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import 
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.steps import STEPS
 from ansible_collections.cairn.hci.plugins.module_utils.tiny import mark
 from ansible_collections.cairn.hci.plugins.module_utils.units import natural
+from ansible_collections.cairn.hci.plugins.plugin_utils.actions.library import sendable
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.playbook_names import as_called
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
@@ -30,6 +31,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.selftest.plan import Req
 class ActionModule(ActionBase):
     """Plans, judges and reports on the controller; the other steps run in the module."""
 
+    # Each step takes the `state` that the one before has returned, and what other tasks have registered for it.
     _VALID_ARGS = frozenset(("step", "state", "answers", "listeners", "built", "only", "cut_power"))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> Object:
@@ -98,7 +100,7 @@ class ActionModule(ActionBase):
         """Run a step on its host. A lost connection or a crash is a result, too, so that the run goes on."""
         args = {"step": step, "state": {"plan": plan, "results": self._task.args["state"]["results"]}}
         try:
-            answer = self._execute_module(module_name="cairn.hci.selftest", module_args=args, task_vars=variables)
+            answer = self._execute_module(module_name=sendable("selftest"), module_args=args, task_vars=variables)
         except AnsibleConnectionFailure as error:
             answer = {"msg": str(error)}
         if "found" not in answer:

@@ -17,6 +17,7 @@ class ActionModule(Dialog):
     """Ansible can't add an inventory to a run that has begun, so this is a run of its own, as people would start it."""
 
     _supports_check_mode = False
+    # With `new_manager`, a manager whose disk is lost gets a new one.
     _VALID_ARGS = frozenset(("inventory", "passphrase_file", "new_manager"))
 
     def hold(self, options: Object) -> Object:

@@ -16,6 +16,7 @@ class ActionModule(ActionBase):
 
     BYPASS_HOST_LOOP = True
     _requires_connection = False
+    # `others` has the results of health_info for nodes outside the play, by name.
     _VALID_ARGS = frozenset(("others",))
 
     def run(self, tmp: str | None = None, task_vars: Object | None = None) -> Object:

@@ -68,6 +68,7 @@ class ActionModule(ActionBase):
 
     BYPASS_HOST_LOOP = True
     _requires_connection = False
+    # `machines` should be in the archive, and have support_found. `status` has the lines of status.yml.
     _VALID_ARGS = frozenset(("folder", "machines", "status"))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:

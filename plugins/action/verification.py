@@ -25,6 +25,7 @@ class ActionModule(ActionBase):
 
     BYPASS_HOST_LOOP = True
     _requires_connection = False
+    # `ignore` has further health checks of Ceph. With `backups`, late backups and missing nftables rules count, too.
     _VALID_ARGS = frozenset(("ignore", "backups"))
 
     def run(self, tmp: str | None = None, task_vars: Object | None = None) -> Object:

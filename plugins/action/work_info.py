@@ -30,6 +30,8 @@ class ActionModule(LibraryAction):
     """Return the parts of site.yml that must run."""
 
     _supports_async = False
+    # `parts` are roles or their task files. `speaker` is the result of the node that goes first. With `unsure`, all
+    # parts have work. The result has the cluster's keys, so the task needs no_log.
     _VALID_ARGS = frozenset(("parts", "speaker", "unsure"))
 
     def perform(self, task_vars: Object) -> Object:

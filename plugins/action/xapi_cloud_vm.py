@@ -11,7 +11,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.xcp.step import Step, ch
 
 
 class ActionModule(Step):
-    """See the module's documentation."""
+    """Ends when root can log in to each VM. One that exists keeps its size, disks and controllers."""
 
     resource, spec = vms.CloudVms, vms.OPTIONS
 

@@ -10,6 +10,6 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.xcp.step import Step
 
 
 class ActionModule(Step):
-    """See the module's documentation."""
+    """With `reboot`, one host at a time reboots. Its VMs migrate away, and back."""
 
     resource, spec = passthrough.Passthrough, passthrough.OPTIONS

@@ -10,6 +10,6 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.xcp.step import Step
 
 
 class ActionModule(Step):
-    """See the module's documentation."""
+    """Creates the repository if no host has it."""
 
     resource, spec = repository.Repositories, repository.OPTIONS

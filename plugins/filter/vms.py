@@ -41,7 +41,11 @@ def with_user_data(parts: Any, hostvars: Mapping[str, Object]) -> Any:
 
 
 def vm_steps(plan: Plan, stage: str, node: str, hostvars: Mapping[str, Object], **options: Any) -> list[Object]:
-    """Return the steps of one stage of the role vm on a node."""
+    """Return the steps of one stage of the role vm on a node. They have the VMs' user data, so don't display them.
+
+    The options `spared`, `only` and `powered` name the VMs to leave out, the only ones that may change, and the only
+    ones that may start or stop. `restored` is what the stage disks has returned of restored_vm.
+    """
     restored = {vm["name"]: vm["hardware"] for vm in options.get("restored", ()) if "hardware" in vm}
     complete = partial(complete_seeds, hostvars=hostvars)
     plan = without(plan, options["spared"]) if options.get("spared") else plan

@@ -35,8 +35,6 @@ options:
     type: str
     default: ""
     version_added: 1.1.0
-seealso:
-  - module: cairn.hci.rbd_import
 """
 
 EXAMPLES = r"""
@@ -50,7 +48,7 @@ RETURN = r"""
 machine:
   description:
     - The machine. Sizes are in bytes. A single disk image only has C(disks).
-    - Each disk has the options of M(cairn.hci.rbd_import). One without a C(path) is empty.
+    - A disk is the C(length) bytes at C(offset) in the file C(path), or its C(pieces). One without a C(path) is empty.
     - C(cdroms) are the CDs that come with it, each with its C(sha256).
     - C(notes) has a sentence for each setting that is not carried over.
   returned: success

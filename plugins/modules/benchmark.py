@@ -27,7 +27,7 @@ attributes:
     details: Each run measures again. It reports a change if it saves figures.
 options:
   probes:
-    description: The endpoints that M(cairn.hci.benchmark_probe) has returned, by node.
+    description: The endpoints of the probes that C(playbooks/benchmark.yml) starts, by node.
     type: dict
     default: {}
   token:

@@ -188,7 +188,7 @@ node:
       C(other_paths) has the kernel's names of the same disk.
     - C(files) and C(services) describe the configuration files and services that the collection manages. A service is
       C(ready) if it is enabled and running, systemd has read its current unit files, and no package is missing.
-    - C(library) is the digest of the code that M(cairn.hci.node_library) has installed, as it is now; null without any.
+    - C(library) is the digest of the code that C(playbooks/site.yml) has installed, as it is now; null without any.
     - C(links) describes the network in detail. C(objects) contains the configuration, managers and pools of the
       Ceph cluster, without secrets, by module and name; it is null if C(images) is. The modules that manage all these
       don't run if they would change nothing.

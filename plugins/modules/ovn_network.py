@@ -21,7 +21,7 @@ extends_documentation_fragment: cairn.hci._attributes
 options:
   plan:
     description:
-      - The isolated networks as they should be, as in C(cairn_plan.ovn), which M(cairn.hci.preflight) returns.
+      - The isolated networks as they should be, as in C(cairn_plan.ovn), which the role C(cairn.hci.preflight) sets.
       - Without it, everything is removed.
     type: dict
 """

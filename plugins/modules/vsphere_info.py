@@ -28,8 +28,6 @@ options:
     description: Only the VMs in this folder or below it. It begins with the datacenter, as V(DC/Web) does.
     type: str
     default: ""
-seealso:
-  - module: cairn.hci.vsphere_import
 """
 
 EXAMPLES = r"""

@@ -8,14 +8,16 @@ import json
 import sys
 import time
 from collections.abc import Callable, Iterator
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible.module_utils.testing import patch_module_args
+from ansible_collections.cairn.hci.plugins.module_utils import module
 from hypothesis import settings
 
-from tests.unit.programs import ansible
+from tests.unit.programs import STEPS, ansible
 
 # A slow machine must not fail the tests.
 settings.register_profile("cairn", deadline=None)
@@ -23,6 +25,7 @@ settings.load_profile("cairn")
 # With the default of 700, Python keeps searching the imported modules and thousands of collected tests for garbage.
 gc.set_threshold(100_000)
 
+PLUGINS = "ansible_collections.cairn.hci.plugins"
 ModuleRunner = Callable[..., dict[str, Any]]
 PlayRunner = Callable[..., str]
 
@@ -56,13 +59,16 @@ def run_plays(tmp_path: Path) -> PlayRunner:
 
 @pytest.fixture
 def run_module(capsys: pytest.CaptureFixture[str]) -> ModuleRunner:
-    """Run a module of the collection in this process, and return its result.
+    """Run a module or step of the collection in this process, and return its result.
 
     Example: `run_module("config_file", path=..., check_mode=True)`.
     """
 
     def run(name: str, /, *, check_mode: bool = False, **options: Any) -> dict[str, Any]:
-        module = importlib.import_module(f"ansible_collections.cairn.hci.plugins.modules.{name}")
+        if name in STEPS:
+            main = partial(module.run, importlib.import_module(f"{PLUGINS}.module_utils.steps.{name}").ENTRY)
+        else:
+            main = importlib.import_module(f"{PLUGINS}.modules.{name}").main
         # As for a task without no_log, which takes precedence over the module's own setting.
         internal = {"_ansible_check_mode": check_mode, "_ansible_diff": True, "_ansible_no_log": False}
         capsys.readouterr()
@@ -71,7 +77,7 @@ def run_module(capsys: pytest.CaptureFixture[str]) -> ModuleRunner:
         if secrets:
             secrets._secret_masker = type(secrets._secret_masker)()
         with patch_module_args({**options, **internal}), pytest.raises(SystemExit):
-            module.main()
+            main()
         answer = capsys.readouterr().out
         if secrets:
             answer = secrets.mask_secrets(answer)

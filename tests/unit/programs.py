@@ -15,6 +15,7 @@ from typing import Any
 
 ROOT = Path(__file__).resolve().parents[2]
 AGENTS = ROOT / "plugins/module_utils/agent"
+STEPS = [path.stem for path in ROOT.glob("plugins/module_utils/steps/[a-z]*.py")]
 # The variables of a host that is this machine.
 LOCAL = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
 Done = subprocess.CompletedProcess[str]

@@ -212,16 +212,16 @@ def test_a_branch_without_a_common_commit_is_explained(
 def test_the_choice_is_printed_before_anything_runs(
     clone: Path, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    write(clone, "plugins/modules/xapi_vm.py")
+    write(clone, "plugins/module_utils/steps/xapi_vm.py")
     monkeypatch.setenv("MAKEFLAGS", "ONLY=other")
     assert main(["--dry-run"], clone) == 0
     printed = capfd.readouterr().out
     sanity, xen = REAL.minutes["sanity"], REAL.minutes["test-disks:xen"]
     assert [" ".join(line.split()) for line in printed.splitlines()[1:]] == [
         f"{sanity} min make sanity",
-        "plugins: plugins/modules/xapi_vm.py",
+        "plugins: plugins/module_utils/steps/xapi_vm.py",
         f"{xen} min make test-disks ONLY=xen",
-        "imports from XCP-ng: plugins/modules/xapi_vm.py",
+        "imports from XCP-ng: plugins/module_utils/steps/xapi_vm.py",
         f"{sanity + xen} min expected in all",
         'This does not include "make test", which every change must pass.',
     ]
@@ -234,7 +234,7 @@ def test_the_choice_is_printed_before_anything_runs(
 def test_a_failure_ends_the_run_and_names_what_is_left(
     clone: Path, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    write(clone, "plugins/modules/xapi_vm.py")
+    write(clone, "plugins/module_utils/steps/xapi_vm.py")
     monkeypatch.setenv("FAILS", "sanity")
     assert main([], clone) == 1
     out, errors = capfd.readouterr()

@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import re
 from collections.abc import Iterator
+from functools import cache
 from importlib import import_module
 from pathlib import Path
 from typing import Any
@@ -112,16 +113,33 @@ def tasks(found: Any) -> Iterator[dict[str, Any]]:
             yield from tasks(entry.get(section))
 
 
-def test_a_task_that_fetches_a_secret_hides_it() -> None:
-    """`-vvv` prints the result of a module, unless its task has no_log."""
+@cache
+def all_tasks() -> list[dict[str, Any]]:
+    """Return the tasks of all roles and playbooks."""
     files = [
         path for place in ("roles/*/tasks", "roles/*/handlers", "playbooks") for path in ROOT.glob(f"{place}/**/*.yml")
     ]
-    found = [task for path in files if isinstance(load(path), list) for task in tasks(load(path))]
+    return [task for found in map(load, files) if isinstance(found, list) for task in tasks(found)]
+
+
+def test_each_task_calls_a_module_or_step_that_exists() -> None:
+    """Ansible's syntax check neither looks into a step's task nor follows includes."""
+    calls = [(key, task[key]) for task in all_tasks() for key in task if key.startswith("cairn.hci.")]
+    assert {key.removeprefix("cairn.hci.") for key, _given in calls} <= {path.stem for path in MODULES}
+    steps = [library.called(key, given) for key, given in calls if key == "cairn.hci.step"]
+    assert len(steps) > 50
+    for name, given in steps:
+        assert not (ROOT / f"plugins/action/{name}.py").exists(), f"call cairn.hci.{name}, which has an action"
+        options = import_module(f"{library.steps.__name__}.{name}").ENTRY.options
+        assert {key for key in options if options[key].get("required")} <= given.keys() <= options.keys(), name
+
+
+def test_a_task_that_fetches_a_secret_hides_it() -> None:
+    """`-vvv` prints the result of a module, unless its task has no_log."""
     fetching = [
         task
-        for task in found
-        for options in task.values()
+        for task in all_tasks()
+        for options in (*task.values(), *task.get("cairn.hci.step", {}).values())
         if isinstance(options, dict) and (options.get("with_secret") or options.get("with_key"))
     ]
     assert len(fetching) > 4

@@ -40,6 +40,7 @@ LAYERS = (
     {"module_utils/selftest", "module_utils/transfer"},
     # The programs of the nodes, and those that the manager runs there.
     {"module_utils/agent", "module_utils/command_line", "module_utils/watch"},
+    {"module_utils/steps"},
     # Modules are sent to a node without the controller's code, and are never imported.
     {"modules"},
 )
@@ -79,7 +80,8 @@ MAY_USE_CEPH = (
     "module_utils/*/ceph*.py",
     *(f"module_utils/agent/{name}.py" for name in ("maintenance", "start_nfs", "steering")),
     *(f"module_utils/{name}.py" for name in ("benchmark/run", "benchmark/storage", "usage/report")),
-    *(f"modules/{name}.py" for name in ("ceph_*", "rbd_*", "mirrored_vm", "outdated_info", "s3_user")),
+    *(f"modules/{name}.py" for name in ("ceph_*", "rbd_*", "outdated_info", "s3_user")),
+    *(f"module_utils/steps/{name}.py" for name in ("mirrored_vm", "rbd_import")),
     *(f"plugin_utils/{name}/*" for name in ("adoption", "services", "storage")),
     *(f"plugin_utils/{name}.py" for name in ("cluster/ceph", "cluster/members", "ha/domains", "vm/storage_vms")),
     *(f"plugin_utils/{name}.py" for name in ("planning/adoption", "planning/inherited", "common/specs")),
@@ -88,7 +90,8 @@ MAY_USE_CEPH = (
     "doc_fragments/_ceph.py",
     "cairn/server/cluster/news/ceph.py",
     # Where there is Ceph, seeds and the variables of UEFI are RBD images.
-    *(f"modules/{name}.py" for name in ("cloud_init_seed", "secure_boot_certificates")),
+    "modules/cloud_init_seed.py",
+    "module_utils/steps/secure_boot_certificates.py",
 )
 
 

@@ -10,8 +10,8 @@ import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.plugins.action import ActionBase
 from ansible_collections.cairn.hci.plugins.module_utils.calls import act
+from ansible_collections.cairn.hci.plugins.module_utils.steps.vsphere_import import OPTIONS
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.vsphere import arrive
-from ansible_collections.cairn.hci.plugins.modules.vsphere_import import OPTIONS
 
 from tests.vcenter.node import Node
 

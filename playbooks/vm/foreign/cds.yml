@@ -14,9 +14,10 @@
       when: import_from.kind == 'controller'
 
     - name: Copy the CDs
-      cairn.hci.rbd_import:
-        machine: "{{ vm }}.cdroms"
-        disks: "{{ import_machine.cdroms | cairn.hci.import_disks(import_images, import_copies) | map('combine', {'copied': true}) }}"
+      cairn.hci.step:
+        rbd_import:
+          machine: "{{ vm }}.cdroms"
+          disks: "{{ import_machine.cdroms | cairn.hci.import_disks(import_images, import_copies) | map('combine', {'copied': true}) }}"
       vars:
         import_images: "{{ import_vm | cairn.hci.import_cds(cairn_plan.vm_pool) }}"
         import_copies: "{{ (import_from.kind == 'controller') | ternary(import_folder, '') }}"

@@ -4,8 +4,9 @@
     checks: [import_from_pool]
 
 - name: Read the old machine in its pool
-  cairn.hci.xapi_vm:
-    xapi: "{{ import_pool }}"
+  cairn.hci.step:
+    xapi_vm:
+      xapi: "{{ import_pool }}"
   # With pipelining, no password is written to a file.
   vars:
     ansible_pipelining: true

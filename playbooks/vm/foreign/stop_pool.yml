@@ -4,10 +4,11 @@
     checks: [import_again]
 
 - name: Shut the old machine down
-  cairn.hci.xapi_vm:
-    xapi: "{{ import_pool }}"
-    stopped: true
-    shutdown_timeout: "{{ import_timeout }}"
+  cairn.hci.step:
+    xapi_vm:
+      xapi: "{{ import_pool }}"
+      stopped: true
+      shutdown_timeout: "{{ import_timeout }}"
   # With pipelining, no password is written to a file.
   vars:
     ansible_pipelining: true

@@ -14,9 +14,10 @@
   tasks:
     # Before any VM is shut down.
     - name: Fail if the second cluster can't have the VMs
-      cairn.hci.mirrored_vm:
-        vms: "{{ mirror_away }}"
-        discard: "{{ mirror_discard }}"
+      cairn.hci.step:
+        mirrored_vm:
+          vms: "{{ mirror_away }}"
+          discard: "{{ mirror_discard }}"
       check_mode: true
       changed_when: false
       register: mirror_look
@@ -27,7 +28,8 @@
       when: mirror_look.vms | selectattr('defined') | list | length > 0
 
     - name: Give the disks away, and wait until the second cluster has everything
-      cairn.hci.mirrored_vm:
-        vms: "{{ mirror_away }}"
-        discard: "{{ mirror_discard }}"
-        wait: "{{ mirror_timeout | default(3600) | int(3600) }}"
+      cairn.hci.step:
+        mirrored_vm:
+          vms: "{{ mirror_away }}"
+          discard: "{{ mirror_discard }}"
+          wait: "{{ mirror_timeout | default(3600) | int(3600) }}"

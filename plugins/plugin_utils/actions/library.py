@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The action of modules that run from the library of a node, if that has the controller's version.
+"""The action of modules and steps that run from the library of a node, if that has the controller's version.
 
 Private to the collection.
 """
@@ -9,11 +9,14 @@ Private to the collection.
 from __future__ import annotations
 
 import gc
+import tempfile
 from collections.abc import Sequence
 from contextlib import suppress
+from pathlib import Path
 
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
+from ansible.plugins.loader import module_loader
 from ansible.utils.display import Display
 from ansible_collections.cairn.hci.plugins.module_utils.calls import masked
 from ansible_collections.cairn.hci.plugins.module_utils.operations import stamps
@@ -26,6 +29,24 @@ USUAL_PYTHON = ("auto", "python3", "/usr/bin/")
 # Uses the persistent connection if there is one, but doesn't open one for tasks to share, because that might predate a
 # reboot or a network change.
 ALONE = "-o ControlMaster=no "
+# Ansible packs what a module imports. One module that imported all steps would send most of module_utils each time.
+STEP_MODULE = """\
+#!/usr/bin/python
+from ansible_collections.cairn.hci.plugins.module_utils.module import run
+from ansible_collections.cairn.hci.plugins.module_utils.steps.{name} import ENTRY
+
+run(ENTRY)
+"""
+
+
+def sendable(name: str) -> str:
+    """Return the name by which Ansible finds a module. For a step, write one into the run's temporary folder."""
+    if name not in library.STEPS:
+        return f"cairn.hci.{name}"
+    folder = tempfile.mkdtemp(dir=run_lock.RUN)
+    Path(folder, f"cairn_{name}.py").write_text(STEP_MODULE.format(name=name), encoding="utf-8")
+    module_loader.add_directory(folder)
+    return f"ansible.legacy.cairn_{name}"
 
 
 class LibraryAction(ActionBase):
@@ -45,7 +66,7 @@ class LibraryAction(ActionBase):
         return self.run_module(self._task.action.rpartition(".")[2], self._task.args, task_vars)
 
     def run_module(self, module: str, arguments: Object, task_vars: Object | None) -> Object:
-        """Return the result of one of the collection's modules."""
+        """Return the result of one of the collection's modules or steps."""
         call = library.call(module, arguments, check_mode=self._task.check_mode) if self.reaches_library() else None
         if call and (found := self.run_calls([call])):
             for text in found[0].pop("warnings", ()):
@@ -53,7 +74,7 @@ class LibraryAction(ActionBase):
             return found[0]
         self._task.environment = [*(self._task.environment or ()), self.of_run()]
         waits = self._task.async_val and not self._connection.has_native_async
-        result: Object = self._execute_module(f"cairn.hci.{module}", arguments, task_vars=task_vars, wrap_async=waits)
+        result: Object = self._execute_module(sendable(module), arguments, task_vars=task_vars, wrap_async=waits)
         if not waits:
             self._remove_tmp_path(remote_folder(self._connection))
         return result

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs modules from the library on a node, which spares packing, sending and compiling them. Pure.
+"""Runs modules and steps from the library on a node, which spares packing, sending and compiling them. Pure.
 
 Whoever has a connection sends `request` to `command`, and reads the output with `results`.
 
@@ -15,15 +15,28 @@ import json
 import shlex
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from pathlib import Path
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible_collections.cairn.hci.plugins.module_utils import calls, library
+from ansible_collections.cairn.hci.plugins.module_utils import calls, library, steps
 from ansible_collections.cairn.hci.plugins.module_utils.module import Entry
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.internals.tasks import has_remarks, secrets_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import plain
 
 MODULES = "ansible_collections.cairn.hci.plugins.modules"
+# The internal modules, which tasks call through cairn.hci.step.
+STEPS = frozenset(path.stem for path in Path(steps.__file__).parent.glob("[a-z]*.py"))
+# The steps that Ansible always packs and sends, and that a rehearsal takes for work. Most are rare, or run where there
+# is no library. The probes leave a process behind, the imports start one from their packed code, and selftest imports
+# Ansible's code.
+ALWAYS_SENT = frozenset(
+    (
+        *("awake_node", "benchmark_probe", "ceph_ansible_disks", "ceph_host", "ceph_purge", "ceph_release"),
+        *("debian_release", "installation", "mirrored_vm", "node_library", "rbd_import", "secure_boot_certificates"),
+        *("selftest", "selftest_probe", "support_info", "tiny_guest", "vm_logins", "vsphere_import", "xapi_vm"),
+    )
+)
 # Once, before Ansible forks for each task.
 DIGEST = library.digest()
 # The exit status of a node that doesn't have this version of the library. It has done nothing.
@@ -58,9 +71,25 @@ class Call:
     secrets: frozenset[str]
 
 
+def called(action: str, arguments: Object) -> tuple[str, Object]:
+    """The module or step that a task calls, and its options. Raise ResourceError unless cairn.hci.step has one step."""
+    if (module := action.rpartition(".")[2]) != "step":
+        return module, arguments
+    name, options = next(iter(arguments.items()), ("", None))
+    if len(arguments) != 1 or name not in STEPS or not isinstance(options or {}, Mapping):
+        raise ResourceError(
+            f"cairn.hci.step got {', '.join(map(str, arguments)) or 'nothing'}; "
+            "give it one step of plugins/module_utils/steps, with a dictionary of that step's options."
+        )
+    return name, dict(options or {})
+
+
 def entry_of(module: str) -> Entry | None:
-    """What a module of the collection does; None if it can't run from the library."""
-    entry: Entry | None = getattr(importlib.import_module(f"{MODULES}.{module}"), "ENTRY", None)
+    """What a module or step of the collection does; None if it can't run from the library."""
+    if module in ALWAYS_SENT:
+        return None
+    package = steps.__name__ if module in STEPS else MODULES
+    entry: Entry | None = getattr(importlib.import_module(f"{package}.{module}"), "ENTRY", None)
     return entry
 
 

@@ -220,7 +220,7 @@ class Rehearsal:
         # The arguments of a task that runs once are those of the first host.
         if scope.once and here != (first if name in reported.KINDS else target):
             return dict(self.shared[task["register"]]) if "register" in task else {"changed": False}
-        arguments = self.seeing(scope).template(task[OURS + name] or {})
+        name, arguments = library.called(name, self.seeing(scope).template(task[OURS + name] or {}))
         if name in reported.KINDS:
             known = reported.known_result(name, arguments, target if scope.delegate else None, self.variables)
             if known is not None:

@@ -18,11 +18,12 @@
   when: cairn_node.release == 'trixie' and inventory_hostname in ceph_monitor_names
 
 - name: Erase the disks that may be erased
-  cairn.hci.ceph_ansible_disks:
-    fsid: "{{ cairn_plan.fsid }}"
-    devices: "{{ cairn_plan.adoption.disks[inventory_hostname].data }}"
-    db_devices: "{{ cairn_plan.adoption.disks[inventory_hostname].db }}"
-    wipe: "{{ lookup('cairn.hci.checked', 'ceph_osd_wipe') }}"
+  cairn.hci.step:
+    ceph_ansible_disks:
+      fsid: "{{ cairn_plan.fsid }}"
+      devices: "{{ cairn_plan.adoption.disks[inventory_hostname].data }}"
+      db_devices: "{{ cairn_plan.adoption.disks[inventory_hostname].db }}"
+      wipe: "{{ lookup('cairn.hci.checked', 'ceph_osd_wipe') }}"
 
 - name: Run ceph-ansible
   cairn.hci.ceph_ansible_run:

@@ -1,19 +1,20 @@
 ---
 # First, so that a wrong key or monitor never replaces one that works.
 - name: Check and claim the pools of the external cluster
-  cairn.hci.ceph_external_pool:
-    pools: "{{ cairn_plan.ceph.external.pools | cairn.hci.named }}"
-    fsid: "{{ cairn_plan.ceph.fsid }}"
-    monitors: "{{ cairn_plan.ceph.external.monitors }}"
-    keyring: "{{ lookup('cairn.hci.checked', 'ceph_external').keyring }}"
-    client: "{{ cairn_fence_client }}"
-    guest_client: "{{ cairn_guest_client }}"
-    address: "{{ cairn_plan.addresses[inventory_hostname].storage_ip }}"
-    addresses: "{{ cairn_plan.addresses.values() | map(attribute='storage_ip') }}"
-    replaces: "{{ lookup('cairn.hci.checked', 'ceph_external').replaces | default(omit) }}"
-    new_cluster: "{{ not cairn_plan.ceph.exists }}"
-    new_keys: "{{ _ceph_new_keys | default(false) and not ansible_check_mode }}"
-    timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"
+  cairn.hci.step:
+    ceph_external_pool:
+      pools: "{{ cairn_plan.ceph.external.pools | cairn.hci.named }}"
+      fsid: "{{ cairn_plan.ceph.fsid }}"
+      monitors: "{{ cairn_plan.ceph.external.monitors }}"
+      keyring: "{{ lookup('cairn.hci.checked', 'ceph_external').keyring }}"
+      client: "{{ cairn_fence_client }}"
+      guest_client: "{{ cairn_guest_client }}"
+      address: "{{ cairn_plan.addresses[inventory_hostname].storage_ip }}"
+      addresses: "{{ cairn_plan.addresses.values() | map(attribute='storage_ip') }}"
+      replaces: "{{ lookup('cairn.hci.checked', 'ceph_external').replaces | default(omit) }}"
+      new_cluster: "{{ not cairn_plan.ceph.exists }}"
+      new_keys: "{{ _ceph_new_keys | default(false) and not ansible_check_mode }}"
+      timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"
   # With pipelining, no key is written to a file on the controller.
   vars:
     ansible_pipelining: true

@@ -7,11 +7,12 @@
   ansible.builtin.import_tasks: certificates.yml
 
 - name: Let the new members join, one at a time
-  cairn.hci.etcd_member:
-    name: "{{ inventory_hostname }}"
-    address: "{{ etcd_address }}"
-    peers: "{{ etcd_peers }}"
-    election_ms: "{{ etcd_election_ms }}"
+  cairn.hci.step:
+    etcd_member:
+      name: "{{ inventory_hostname }}"
+      address: "{{ etcd_address }}"
+      peers: "{{ etcd_peers }}"
+      election_ms: "{{ etcd_election_ms }}"
   throttle: 1
   when: inventory_hostname in etcd_members and cairn_node.etcd.member is none and not etcd_founds
 
@@ -22,16 +23,18 @@
     content: "{{ {'fsid': cairn_plan.fsid, 'home': cairn_plan.vm_pool, 'members': etcd_members} | to_nice_json(sort_keys=true) }}\n"
 
 - name: Remove the former members
-  cairn.hci.etcd_member:
-    members: "{{ etcd_former | cairn.hci.named({'state': 'absent'}) }}"
-    peers: "{{ etcd_peers }}"
+  cairn.hci.step:
+    etcd_member:
+      members: "{{ etcd_former | cairn.hci.named({'state': 'absent'}) }}"
+      peers: "{{ etcd_peers }}"
   delegate_to: "{{ cairn_plan.etcd.seed }}"
   run_once: true
   when: etcd_former | length > 0
 
 - name: Delete the data of the former members
-  cairn.hci.etcd_member:
-    name: "{{ inventory_hostname }}"
-    state: absent
+  cairn.hci.step:
+    etcd_member:
+      name: "{{ inventory_hostname }}"
+      state: absent
   throttle: 1
   when: inventory_hostname not in etcd_members and cairn_node.etcd.member is not none

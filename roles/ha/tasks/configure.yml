@@ -14,8 +14,9 @@
   when: ha_has_ceph and not cairn_external
 
 - name: Read the secret from which the keys are derived (without Ceph)
-  cairn.hci.etcd_authority:
-    fsid: "{{ cairn_plan.fsid }}"
+  cairn.hci.step:
+    etcd_authority:
+      fsid: "{{ cairn_plan.fsid }}"
   # Only the role etcd changes it.
   check_mode: true
   changed_when: false

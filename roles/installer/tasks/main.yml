@@ -3,19 +3,21 @@
   when: cairn_node.in_memory
   block:
     - name: Check the disks for the system
-      cairn.hci.installation: &installation
-        name: "{{ inventory_hostname }}"
-        disks: "{{ lookup('cairn.hci.checked', 'installer_disks') }}"
-        wipe: "{{ lookup('cairn.hci.checked', 'installer_wipe') }}"
-        # A filter skips disks that are in use.
-        osd_devices: "{{ [] if lookup('cairn.hci.checked', 'ceph_osd_filter') else lookup('cairn.hci.checked', 'ceph_osd_devices') }}"
-        osd_db_devices: "{{ lookup('cairn.hci.checked', 'ceph_osd_db_devices') }}"
+      cairn.hci.step:
+        installation: &installation
+          name: "{{ inventory_hostname }}"
+          disks: "{{ lookup('cairn.hci.checked', 'installer_disks') }}"
+          wipe: "{{ lookup('cairn.hci.checked', 'installer_wipe') }}"
+          # A filter skips disks that are in use.
+          osd_devices: "{{ [] if lookup('cairn.hci.checked', 'ceph_osd_filter') else lookup('cairn.hci.checked', 'ceph_osd_devices') }}"
+          osd_db_devices: "{{ lookup('cairn.hci.checked', 'ceph_osd_db_devices') }}"
       check_mode: true
       diff: false
       changed_when: false
 
     - name: Copy the system to the disks
-      cairn.hci.installation: *installation
+      cairn.hci.step:
+        installation: *installation
 
 - name: Boot the installed system
   when: cairn_node.in_memory and not ansible_check_mode

@@ -1,7 +1,8 @@
 ---
 - name: Create the local pools
-  cairn.hci.local_pool:
-    pools: "{{ pools_wanted | cairn.hci.named | map('dict2items') | map('selectattr', 'key', 'in', ['name', 'devices', 'wipe']) | map('items2dict') | list }}"
+  cairn.hci.step:
+    local_pool:
+      pools: "{{ pools_wanted | cairn.hci.named | map('dict2items') | map('selectattr', 'key', 'in', ['name', 'devices', 'wipe']) | map('items2dict') | list }}"
 
 - name: Keep udev out of the local volumes
   cairn.hci.config_file:

@@ -1,7 +1,8 @@
 ---
 - name: Create the mirrored pools
-  cairn.hci.mirrored_pool:
-    pools: "{{ pools_wanted | cairn.hci.named | map('dict2items') | map('selectattr', 'key', 'in', ['name', 'devices', 'wipe']) | map('items2dict') | list }}"
+  cairn.hci.step:
+    mirrored_pool:
+      pools: "{{ pools_wanted | cairn.hci.named | map('dict2items') | map('selectattr', 'key', 'in', ['name', 'devices', 'wipe']) | map('items2dict') | list }}"
 
 - name: Keep udev out of the copies
   cairn.hci.config_file:

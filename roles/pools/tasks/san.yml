@@ -7,9 +7,10 @@
       - {path: /etc/systemd/system/cairn-san.timer, content: "{{ lookup('ansible.builtin.file', 'cairn-san.timer', rstrip=false) }}"}
 
 - name: Connect to the LUNs
-  cairn.hci.san_access:
-    cluster: "{{ cairn_plan.fsid }}"
-    pools: "{{ pools_wanted | cairn.hci.named | map('dict2items') | map('selectattr', 'key', 'in', ['name', 'wwids', 'iscsi']) | map('items2dict') | list }}"
+  cairn.hci.step:
+    san_access:
+      cluster: "{{ cairn_plan.fsid }}"
+      pools: "{{ pools_wanted | cairn.hci.named | map('dict2items') | map('selectattr', 'key', 'in', ['name', 'wwids', 'iscsi']) | map('items2dict') | list }}"
 
 - name: Keep udev out of the volumes on the SAN
   cairn.hci.config_file:
@@ -22,14 +23,16 @@
     _pools_san: "{{ pools_wanted | cairn.hci.named | map('dict2items') | map('selectattr', 'key', 'in', ['name', 'wwids']) | map('items2dict') | list }}"
   block:
     - name: Create the pools on the SAN
-      cairn.hci.san_pool:
-        cluster: "{{ cairn_plan.fsid }}"
-        pools: "{{ _pools_san }}"
+      cairn.hci.step:
+        san_pool:
+          cluster: "{{ cairn_plan.fsid }}"
+          pools: "{{ _pools_san }}"
       when: pools_creator
 
     - name: Check that the other nodes see them
-      cairn.hci.san_pool:
-        cluster: "{{ cairn_plan.fsid }}"
-        pools: "{{ _pools_san }}"
-        create: false
+      cairn.hci.step:
+        san_pool:
+          cluster: "{{ cairn_plan.fsid }}"
+          pools: "{{ _pools_san }}"
+          create: false
       when: not pools_creator

@@ -1,9 +1,10 @@
 ---
 # Before the guests start, which would disturb it. The name of the run is random, and serves as the token.
 - name: Start the probes of the benchmark
-  cairn.hci.benchmark_probe:
-    addresses: "{{ _selftest_own.benchmark }}"
-    token: "{{ _selftest_plan.run }}"
+  cairn.hci.step:
+    benchmark_probe:
+      addresses: "{{ _selftest_own.benchmark }}"
+      token: "{{ _selftest_plan.run }}"
   register: _selftest_started
   failed_when: false
   ignore_unreachable: true

@@ -49,10 +49,11 @@
   run_once: true
 
 - name: Remove the guests' files and their disks outside Ceph
-  cairn.hci.selftest_probe:
-    step: tidy
-    keep_image: "{{ _selftest_keep_image }}"
-    release: "{{ _selftest_plan.release | default(false) }}"
+  cairn.hci.step:
+    selftest_probe:
+      step: tidy
+      keep_image: "{{ _selftest_keep_image }}"
+      release: "{{ _selftest_plan.release | default(false) }}"
   register: _selftest_tidied
   failed_when: false
   ignore_unreachable: true

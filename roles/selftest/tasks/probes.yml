@@ -1,9 +1,10 @@
 ---
 # These tasks never fail: the last one makes results of what they have registered.
 - name: Hold the first ports for live migration open
-  cairn.hci.selftest_probe:
-    step: listen
-    address: "{{ _selftest_own.address }}"
+  cairn.hci.step:
+    selftest_probe:
+      step: listen
+      address: "{{ _selftest_own.address }}"
   register: _selftest_held
   failed_when: false
   ignore_unreachable: true
@@ -11,16 +12,17 @@
   when: _selftest_own.migration | length > 0
 
 - name: Ask the next node's BMC, send packets to the neighbors, and write to the pools
-  cairn.hci.selftest_probe:
-    step: probe
-    bmc: >-
-      {{ {'name': _selftest_own.bmc, 'address': _selftest_bmc.address, 'user': _selftest_bmc.user, 'password': _selftest_bmc.password}
-         if _selftest_own.bmc else omit }}
-    packets: "{{ _selftest_own.packets }}"
-    size: "{{ _selftest_plan.storage.size }}"
-    migration: "{{ _selftest_own.migration }}"
-    pools: "{{ _selftest_own.pools }}"
-    held: "{{ dict(ansible_play_hosts | zip(_selftest_nodes | map(attribute='_selftest_held.ports', default=[]))) }}"
+  cairn.hci.step:
+    selftest_probe:
+      step: probe
+      bmc: >-
+        {{ {'name': _selftest_own.bmc, 'address': _selftest_bmc.address, 'user': _selftest_bmc.user, 'password': _selftest_bmc.password}
+           if _selftest_own.bmc else omit }}
+      packets: "{{ _selftest_own.packets }}"
+      size: "{{ _selftest_plan.storage.size }}"
+      migration: "{{ _selftest_own.migration }}"
+      pools: "{{ _selftest_own.pools }}"
+      held: "{{ dict(ansible_play_hosts | zip(_selftest_nodes | map(attribute='_selftest_held.ports', default=[]))) }}"
   # With pipelining, no BMC password is written to a file on the controller.
   vars:
     ansible_pipelining: true

@@ -19,9 +19,10 @@
   when: cairn_plan.uploads | length > 0
 
 - name: Restore, move, clone, create and grow disks, and write the seeds
-  cairn.hci.vm_steps:
-    steps: "{{ cairn_plan | cairn.hci.vm_steps('disks', cairn_plan.speaker, hostvars, timeout=_vm_timeout, **_vm_limits) }}"
-    as_of: "{{ _vm_as_of }}"
+  cairn.hci.step:
+    vm_steps:
+      steps: "{{ cairn_plan | cairn.hci.vm_steps('disks', cairn_plan.speaker, hostvars, timeout=_vm_timeout, **_vm_limits) }}"
+      as_of: "{{ _vm_as_of }}"
   # With pipelining, no password is written to a file on the controller.
   vars:
     ansible_pipelining: true
@@ -30,18 +31,20 @@
   register: _vm_disks
 
 - name: Restore, move, clone, create and grow the disks that only this node reaches
-  cairn.hci.vm_steps:
-    steps: >-
-      {{ cairn_plan | cairn.hci.vm_steps('local_disks', inventory_hostname, hostvars, timeout=_vm_timeout, check_mode=ansible_check_mode, **_vm_limits) }}
-    as_of: "{{ _vm_as_of }}"
+  cairn.hci.step:
+    vm_steps:
+      steps: >-
+        {{ cairn_plan | cairn.hci.vm_steps('local_disks', inventory_hostname, hostvars, timeout=_vm_timeout, check_mode=ansible_check_mode, **_vm_limits) }}
+      as_of: "{{ _vm_as_of }}"
   register: _vm_local_disks
   # Without Ceph, this also gives a node the images that it needs.
   when: inventory_hostname in cairn_plan.holders.values() or (cairn_plan.ceph is none and cairn_plan.images | length > 0)
 
 - name: Write the seeds of the VMs with such disks
-  cairn.hci.vm_steps:
-    steps: "{{ cairn_plan | cairn.hci.vm_steps('seeds', cairn_plan.speaker, hostvars, spared=_vm_spared) }}"
-    as_of: "{{ _vm_as_of }}"
+  cairn.hci.step:
+    vm_steps:
+      steps: "{{ cairn_plan | cairn.hci.vm_steps('seeds', cairn_plan.speaker, hostvars, spared=_vm_spared) }}"
+      as_of: "{{ _vm_as_of }}"
   vars:
     ansible_pipelining: true
   delegate_to: "{{ cairn_plan.speaker }}"

@@ -24,9 +24,10 @@
   when: cairn_plan.firewall.new_macs | length > 0 and _vm_changes and cairn_node.rules.firewall is defined
 
 - name: Define, change, start and stop the VMs of the cluster
-  cairn.hci.vm_steps:
-    steps: "{{ cairn_plan | cairn.hci.vm_steps('cluster', cairn_plan.speaker, hostvars, restored=_vm_restored, **_vm_limits) }}"
-    as_of: "{{ _vm_as_of }}"
+  cairn.hci.step:
+    vm_steps:
+      steps: "{{ cairn_plan | cairn.hci.vm_steps('cluster', cairn_plan.speaker, hostvars, restored=_vm_restored, **_vm_limits) }}"
+      as_of: "{{ _vm_as_of }}"
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
   register: _vm_cluster
@@ -47,17 +48,16 @@
     - not (ansible_check_mode and cairn_plan.nodes[inventory_hostname].kernel.reboot)
 
 - name: Define, change, start and stop the VMs of each node
-  cairn.hci.vm_steps:
-    steps: "{{ cairn_plan | cairn.hci.vm_steps('node', inventory_hostname, hostvars, restored=_vm_restored, **_vm_limits) }}"
-    as_of: "{{ _vm_as_of }}"
+  cairn.hci.step:
+    vm_steps:
+      steps: "{{ cairn_plan | cairn.hci.vm_steps('node', inventory_hostname, hostvars, restored=_vm_restored, **_vm_limits) }}"
+      as_of: "{{ _vm_as_of }}"
   register: _vm_domains
   when: cairn_plan.domains[inventory_hostname] | length > 0 and _vm_changes
 
 # Not before all VMs have moved to bridges. Servers may have an Open vSwitch of their own, but never this file.
 - name: Remove OVN
-  ansible.builtin.include_role:
-    name: cairn.hci.ovn
-    tasks_from: remove
+  ansible.builtin.include_role: {name: cairn.hci.ovn, tasks_from: remove}
   when: _vm_rules and cairn_plan.ovn is none and '/etc/systemd/system/ovn-controller.service.d/cairn-ovn.conf' in cairn_node.files | default({}, true)
 
 - name: Show which VMs would start, stop or restart, and which disks they would get or lose

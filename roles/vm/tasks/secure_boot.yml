@@ -24,7 +24,8 @@
       when: not (_vm_firmware_tools.stat.exists or ansible_check_mode)
 
     - name: Add the certificates to the variables of UEFI
-      cairn.hci.secure_boot_certificates:
-        images: "{{ cairn_plan.secure_boot.images | rejectattr('name', 'in', (_vm_spared + _vm_outside) | map('regex_replace', '$', '.nvram')) }}"
-        client: "{{ cairn_guest_client }}"
-        timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"
+      cairn.hci.step:
+        secure_boot_certificates:
+          images: "{{ cairn_plan.secure_boot.images | rejectattr('name', 'in', (_vm_spared + _vm_outside) | map('regex_replace', '$', '.nvram')) }}"
+          client: "{{ cairn_guest_client }}"
+          timeout: "{{ lookup('cairn.hci.checked', 'ceph_timeout') }}"

@@ -153,8 +153,8 @@ def test_the_cluster_is_built_with_keys_that_cannot_harm_others(lab, site, play)
 def test_a_new_cluster_cannot_take_the_pool_over_while_the_old_one_runs_a_vm(lab):
     given = {"name": "cairn", "fsid": shell(THEIRS, "ceph fsid").strip(), "monitors": [THEIRS], "address": NODE}
     given |= {"keyring": "{{ ceph_external.keyring }}", "client": "client.cairn", "guest_client": "client.cairn-guests"}
-    options = json.dumps(given | {"addresses": [NODE], "replaces": NODE, "new_cluster": "true"})
-    line = ("ansible", "node1", "-i", lab.inventory, "--check", "-m", "cairn.hci.ceph_external_pool", "-a", options)
+    options = json.dumps({"ceph_external_pool": given | {"addresses": [NODE], "replaces": NODE, "new_cluster": "true"}})
+    line = ("ansible", "node1", "-i", lab.inventory, "--check", "-m", "cairn.hci.step", "-a", options)
     done = subprocess.run(line, cwd=ROOT, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
     assert done.returncode
     assert "still in use at" in done.stdout, done.stderr

@@ -12,7 +12,7 @@ from cairn.models import Edit, Effect, Run
 from cairn.server.changes.effects import effects
 from cairn.server.inventory.history import Record
 from cairn.server.runs.folder import Folder, Progress
-from cairn.server.runs.steps import Recorder
+from cairn.server.runs.steps import Recorder, module_of
 
 NOW = datetime.now(UTC)
 ELSE = "Nothing else changes."
@@ -142,6 +142,12 @@ def test_an_effect_comes_from_results_and_not_from_words(text: str, tmp_path: Pa
     one, last = predicted(Edit(host="web1"), recorder.folder, of_vms=True)
     assert (one.text, last.text) == (text, "No other VM changes.")
     assert (one.code, one.field, one.before, one.after, one.restart, one.undoable) == RESULTS[text][1]
+
+
+def test_a_step_is_known_by_the_name_in_its_result() -> None:
+    assert module_of({"task_action": "cairn.hci.step", "res": {"step": "vm_steps"}}) == "vm_steps"
+    assert module_of({"task_action": "cairn.hci.step", "res": {"censored": "hidden"}}) == "step"
+    assert module_of({"task_action": "cairn.hci.verb", "res": {"step": {}}}) == "verb"
 
 
 def test_a_message_has_its_object_from_results(tmp_path: Path) -> None:

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from tests.unit.programs import LOCAL, ROOT, ansible
+from tests.unit.programs import LOCAL, ROOT, STEPS, ansible
 
 # What people run. Other folders have parts of these.
 PLAYBOOKS = sorted(
@@ -50,9 +50,10 @@ def play(tmp_path: Path) -> Play:
     for path in (ROOT / "plugins").iterdir():
         if path.name != "action":
             (plugins / path.name).symlink_to(path)
-    for path in (ROOT / "plugins/modules").glob("*.py"):
-        is_real = path.stem in ("verb", "cluster_move", "awx_job")
-        (plugins / "action" / path.name).symlink_to(ROOT / "plugins/action" / path.name if is_real else FAKE)
+    actions = dict.fromkeys([*STEPS, *(path.stem for path in ROOT.glob("plugins/modules/*.py"))], FAKE)
+    actions |= {name: ROOT / f"plugins/action/{name}.py" for name in ("verb", "cluster_move", "awx_job")}
+    for name, path in (actions | {"step": FAKE.with_name("fake_step.py")}).items():
+        (plugins / f"action/{name}.py").symlink_to(path)
 
     def run(playbook: str | list[Any], inventory: dict[str, Any], world: dict[str, Any], *options: str) -> Run:
         local = LOCAL | {"ansible_become": False}

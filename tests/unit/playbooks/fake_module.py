@@ -155,6 +155,9 @@ class World:
     def vm_steps(self, **_options: Any) -> Object:
         return {"changed": True, "objects": {}}
 
+    def vm_identity(self, **_options: Any) -> Object:
+        return {"changed": True}
+
     def vm_snapshot(self, **_options: Any) -> Object:
         return {"changed": True}
 

@@ -24,7 +24,7 @@ def shown(file):
         settings = task.get("cairn.hci.config_file", {}).get("path") == "/etc/cairn/etcd.json"
         if "ansible.builtin.import_tasks" in task:
             yield from shown(task["ansible.builtin.import_tasks"])
-        elif given := task.get("cairn.hci.config_file" if settings else "cairn.hci.etcd_member"):
+        elif given := task["cairn.hci.config_file"] if settings else task.get("cairn.hci.step", {}).get("etcd_member"):
             once = settings or task.get("run_once", False)
             says = {"ansible.builtin.debug": {"msg": STEP}, "vars": {"given": given}}
             yield says | {"when": task.get("when", True), "run_once": once, "throttle": 1}

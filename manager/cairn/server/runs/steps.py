@@ -202,8 +202,9 @@ def when(event: Event) -> datetime:
 
 
 def module_of(data: Event) -> str:
-    """Return the module or action of a task without its collection."""
-    return str(data.get("task_action")).rpartition(".")[2]
+    """Return the module or action of a task without its collection. The result of cairn.hci.step names its step."""
+    action = str(data.get("task_action")).rpartition(".")[2]
+    return str((data.get("res") or {}).get("step", action)) if action == "step" else action
 
 
 def name_of(data: Event) -> str:

@@ -24,6 +24,7 @@ CASES = {
     "an option of Ceph": ("ceph_config", {"sections": [{"name": "mgr", "options": {"password": PASSWORD}}]}),
     "a seed": ("cloud_init_seed", SEED),
     "one of several seeds": ("cloud_init_seed", {"seeds": [SEED]}),
+    "a step": ("selftest_probe", {"step": "probe", "bmc": {key: BMC[key] for key in BMC.keys() - {"port", "type"}}}),
     "a BMC": ("node_info", {"bmc": BMC}),
 }
 

@@ -98,7 +98,7 @@ def test_a_missing_or_damaged_library_does_nothing(installed, tmp_path, damage):
         ("config_file", {}),
         ("config_file", {"path": "~/a", "content": ""}),
         ("config_file", {"files": [{"path": "$HOME/a", "content": ""}]}),
-        ("ceph_purge", {}),
+        ("ceph_purge", {"fsid": "f"}),
         ("cloud_init_seed", {"name": "a", "user_data": {"expiredate": datetime.date(2030, 1, 1)}}),
     ],
 )
@@ -108,7 +108,8 @@ def test_ansible_keeps_what_only_it_can_do_or_explain(module, arguments):
 
 def test_the_code_of_each_entry_is_in_the_library_and_needs_no_ansible():
     names = [path.stem for path in CODE.parent.glob("modules/*.py") if "\nENTRY = " in path.read_text()]
-    assert "vm" in names
+    names += library.STEPS - library.ALWAYS_SENT
+    assert {"vm", "vm_steps"} <= set(names)
     targets = {library.entry_of(name).target.__module__ for name in names}
     assert [target for target in targets if ".module_utils." not in target] == []
     targets.add(f"{on_node.__package__}.image.download")

@@ -75,6 +75,7 @@ IDLE = {
     "variables of a task": [file("{{ word }}") | {"vars": {"word": "right"}}],
     "the end of the role": [{"ansible.builtin.meta": "end_role"}, COMMAND],
     "an assertion that holds": [{"ansible.builtin.assert": {"that": "true"}}],
+    "a step": [{"cairn.hci.step": {"etcd_authority": {"fsid": "{{ 'f' }}"}}, "register": "r"}, file("{{ r.secret }}")],
     "an answer of the library": [FOR_ALL, file("{{ key.secret }}")],
 }
 BUSY = {
@@ -89,7 +90,9 @@ BUSY = {
     "a block with more": [{"block": [file()], "always": [COMMAND]}],
     "an undefined variable": [file("{{ nothing }}")],
     "a wrong argument": [{"cairn.hci.ceph_key": {"colour": "red"}}],
-    "a module that only Ansible runs": [{"cairn.hci.ceph_purge": {}}],
+    "a module that only Ansible runs": [{"cairn.hci.ceph_flag": {"name": "noout"}}],
+    "a step that only Ansible runs": [{"cairn.hci.step": {"ceph_purge": {"fsid": "f"}}}],
+    "an unknown step": [{"cairn.hci.step": {"nothing": {}}}],
     "a task for another host": [KEY | {"delegate_to": "b"}],
     "an assertion that fails": [{"ansible.builtin.assert": {"that": ["true", "false"]}}],
     "a result that the task calls a change": [file() | {"register": "r", "changed_when": "r is not changed"}],
