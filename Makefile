@@ -142,7 +142,7 @@ types: venv ## run mypy
 	mypy roles
 
 # The unit tests use Pacemaker's scheduler (offline), OVN's database, etcd, qemu-img, the errors and signatures of Ceph's bindings, and the handbook's examples.
-TOOLS := /usr/sbin/crm_simulate /usr/bin/curl /usr/bin/etcd /usr/bin/jq /usr/bin/kdig /usr/sbin/knotd /usr/sbin/nft /usr/bin/prometheus-alertmanager /usr/bin/promtool /usr/bin/qemu-img /usr/bin/restic $(patsubst %,/var/lib/dpkg/info/%.list,iproute2 ovn-central python3-apt python3-openvswitch python3-rbd)
+TOOLS := /usr/sbin/crm_simulate /usr/bin/curl /usr/bin/etcd /usr/bin/jq /usr/bin/kdig /usr/sbin/knotd /usr/sbin/nft /usr/bin/prometheus-alertmanager /usr/bin/promtool /usr/bin/qemu-img /usr/bin/restic $(patsubst %,/var/lib/dpkg/info/%.list,iproute2 ovn-central python3-apt python3-libnbd python3-openvswitch python3-rbd)
 
 units: venv $(TOOLS) ## run the unit tests, on all cores
 	$(UNIT_TESTS) $(IGNORED:%=--ignore=%)
@@ -162,7 +162,7 @@ $(TOOLS) &:
 	[ -e /usr/bin/prometheus ] || ! command -v systemctl || $(SUDO) env SYSTEMD_OFFLINE=1 systemctl mask prometheus prometheus-alertmanager
 	[ -e /usr/bin/etcd ] || ! command -v systemctl || $(SUDO) env SYSTEMD_OFFLINE=1 systemctl mask etcd
 	[ -e /usr/bin/ovn-northd ] || ! command -v systemctl || $(SUDO) env SYSTEMD_OFFLINE=1 systemctl mask ovn-central ovn-northd ovn-ovsdb-server-{n,s}b
-	$(APT) install --no-install-recommends curl etcd-server iproute2 jq knot knot-dnsutils nftables ovn-central pacemaker-cli-utils prometheus prometheus-alertmanager qemu-utils restic python3-apt python3-openvswitch python3-rados python3-rbd
+	$(APT) install --no-install-recommends curl etcd-server iproute2 jq knot knot-dnsutils nftables ovn-central pacemaker-cli-utils prometheus prometheus-alertmanager qemu-utils restic python3-apt python3-libnbd python3-openvswitch python3-rados python3-rbd
 
 # test_alert_delivery.py unpacks Debian 13's Alertmanager and ntfy by itself.
 test-servers: venv $(TOOLS) build/certbot/.stamp ## test LDAP, ACME, alerts and a large upload against real servers on this machine; as root

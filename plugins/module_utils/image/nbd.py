@@ -3,22 +3,25 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Read and write a disk that QEMU serves on a socket of this node, whatever its format and pool.
 
-Only QEMU touches the storage. So if that hangs, this process gets a timeout, and doesn't hang with it. The protocol is
-in doc/proto.md of github.com/NetworkBlockDevice/nbd.
+Only QEMU touches the storage. So if that hangs, this process gets a timeout, and doesn't hang with it. libnbd's
+synchronous calls have no timeout, so we use the others.
 
 Private to the collection. Programs on the nodes use it without Ansible.
 """
 
 from __future__ import annotations
 
+import errno
+import importlib
 import os
 import socket
-import struct
 import subprocess
 import tempfile
-from collections.abc import Iterator
+import time
+from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager, suppress
 from threading import Lock
+from types import ModuleType
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import start
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
@@ -26,18 +29,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Resource
 # Longer than the loss of a path or the restart of a NAS.
 ANSWER_SECONDS = 300
 END_SECONDS = 10
+# Python handles no signal while libnbd polls.
+POLL_MILLISECONDS = 250
 # The contexts of extents, and the flag in each: a part reads as zeros, or has changed. A bitmap's name follows BITMAP.
 ALLOCATION, ZERO = "base:allocation", 2
 BITMAP, DIRTY = "qemu:dirty-bitmap:", 1
 # The most that one request covers.
 DATA_BYTES = 16 << 20
 SPAN_BYTES = 1 << 30
-
-OPTION, REQUEST, SIMPLE_REPLY = b"IHAVEOPT", 0x25609513, 0x67446698
-GO, STRUCTURED_REPLIES, SET_CONTEXT = 7, 8, 10
-ACKNOWLEDGED, REFUSED = 1, 1 << 31
-READ, WRITE, FLUSH, BLOCK_STATUS = 0, 1, 3, 7
-DATA_CHUNK, STATUS_CHUNK, ERROR_CHUNK, LAST_CHUNK = 1, 5, 1 << 15, 1
 # The socket that is the standard input becomes the one that qemu-nbd takes from systemd.
 ACTIVATE = 'LISTEN_PID=$$ LISTEN_FDS=1 exec qemu-nbd "$@" 3<&0 </dev/null'
 
@@ -53,9 +52,12 @@ def dial(path: str) -> socket.socket:
     return connection
 
 
-def counted(text: str) -> bytes:
-    """Return a text after its length."""
-    return struct.pack(">I", len(text.encode())) + text.encode()
+def libnbd() -> ModuleType:
+    """Return the binding. Without it, the disks still exist, so the error is no NotInstalled."""
+    try:
+        return importlib.import_module("nbd")
+    except ImportError as error:
+        raise ResourceError("This node lacks the package python3-libnbd; run site.yml.") from error
 
 
 class Export:
@@ -65,98 +67,84 @@ class Export:
         self, connection: socket.socket, name: str = "", context: str = ALLOCATION, seconds: float = ANSWER_SECONDS
     ) -> None:
         """Ask for the export `name`, whose extents will be those of `context`. QEMU has `seconds` for each answer."""
-        self.connection, self.lock = connection, Lock()
-        connection.settimeout(seconds)
+        self.connection, self.seconds, self.lock = connection, seconds, Lock()
+        self.handle = libnbd().NBD()
         with self._talking():
-            self._receive(18)
-            # The handshake is "fixed newstyle", without padding.
-            connection.sendall(struct.pack(">I", 3))
-            self._option(STRUCTURED_REPLIES, b"")
-            if not self._option(SET_CONTEXT, counted(name) + struct.pack(">I", 1) + counted(context)):
+            self.handle.set_export_name(name)
+            self.handle.add_meta_context(context)
+            # Otherwise, QEMU would only take whole sectors.
+            self.handle.set_request_block_size(False)
+            # libnbd would call a write beyond the end "No space left on device".
+            self.handle.set_strict_mode(self.handle.get_strict_mode() & ~libnbd().STRICT_BOUNDS)
+            self.handle.aio_connect_socket(os.dup(connection.fileno()))
+            self._await(self.handle.aio_is_ready)
+            if not self.handle.can_meta_context(context):
                 raise OSError(f"it has no {context}")
-            told = self._option(GO, counted(name) + bytes(2))
-            self.size: int = next(struct.unpack_from(">Q", one, 2)[0] for one in told if one[:2] == bytes(2))
+            self.size: int = self.handle.get_size()
 
     def close(self) -> None:
-        """Disconnect."""
-        self.connection.close()
+        """Disconnect. libnbd only closes its copy of the socket when Python frees the handle."""
+        with self.connection, suppress(OSError):
+            self.connection.shutdown(socket.SHUT_RDWR)
 
     @contextmanager
     def _talking(self) -> Iterator[None]:
-        """After a failure, a late answer could be taken for that to the next request. So the connection ends."""
+        """Let one thread use the connection. A failure ends it, so that no later request passes the failed one."""
         with self.lock:
             try:
                 yield
             except OSError as error:
                 self.close()
                 raise ResourceError(f"QEMU failed to serve a disk: {error}.") from error
+            except libnbd().Error as error:
+                self.close()
+                is_closed = error.errnum in {0, errno.ENOTCONN}
+                reason = "it has closed the connection" if is_closed else os.strerror(error.errnum)
+                raise ResourceError(f"QEMU failed to serve a disk: {reason}.") from error
 
-    def _receive(self, length: int) -> bytearray:
-        data = bytearray(length)
-        rest = memoryview(data)
-        while rest:
-            if not (count := self.connection.recv_into(rest)):
-                raise OSError("it has closed the connection")
-            rest = rest[count:]
-        return data
+    def _await(self, is_done: Callable[[], bool]) -> None:
+        """Let libnbd send and receive. Raise TimeoutError if QEMU is silent for too long."""
+        heard = time.monotonic()
+        while not is_done():
+            if self.handle.poll(POLL_MILLISECONDS):
+                heard = time.monotonic()
+            elif time.monotonic() - heard > self.seconds:
+                raise TimeoutError("timed out")
 
-    def _option(self, option: int, data: bytes) -> list[bytearray]:
-        """Send an option, and return the answers before the last one."""
-        self.connection.sendall(OPTION + struct.pack(">II", option, len(data)) + data)
-        found: list[bytearray] = []
-        while True:
-            kind, length = struct.unpack(">12xII", self._receive(20))
-            answer = self._receive(length)
-            if kind & REFUSED:
-                raise OSError(answer.decode(errors="replace"))
-            if kind == ACKNOWLEDGED:
-                return found
-            found.append(answer)
-
-    def _request(self, command: int, at: int, length: int, data: bytes = b"") -> list[tuple[int, bytearray]]:
-        """Send a request, and return type and content of each chunk of the reply."""
+    def _request(self, command: Callable[..., int], *arguments: object) -> None:
+        """Begin a command of libnbd, and wait for its end."""
         with self._talking():
-            self.connection.sendall(struct.pack(">IHHQQI", REQUEST, 0, command, 0, at, length) + data)
-            found: list[tuple[int, bytearray]] = []
-            flags = 0
-            while not flags & LAST_CHUNK:
-                magic, flags, kind = struct.unpack(">IHH8x", self._receive(16))
-                if magic == SIMPLE_REPLY:
-                    if flags or kind:
-                        raise OSError(os.strerror(kind))
-                    break
-                content = self._receive(int.from_bytes(self._receive(4), "big"))
-                if kind & ERROR_CHUNK:
-                    raise OSError(os.strerror(int.from_bytes(content[:4], "big")))
-                found.append((kind, content))
-            return found
+            cookie = command(*arguments)
+            self._await(lambda: self.handle.aio_command_completed(cookie))
 
     def read(self, at: int, length: int) -> bytes:
-        """Return a part. What QEMU reports as a hole stays zero."""
-        data = bytearray(length)
-        for begin in range(at, at + length, DATA_BYTES):
-            for kind, content in self._request(READ, begin, min(DATA_BYTES, at + length - begin)):
-                if kind == DATA_CHUNK:
-                    place = int.from_bytes(content[:8], "big") - at
-                    data[place : place + len(content) - 8] = memoryview(content)[8:]
+        """Return a part."""
+        data = memoryview(bytearray(length))
+        for begin in range(0, length, DATA_BYTES):
+            self._request(self.handle.aio_pread, data[begin : begin + DATA_BYTES], at + begin)
         return bytes(data)
 
     def write(self, at: int, data: bytes) -> None:
         """Write a part."""
         for begin in range(0, len(data), DATA_BYTES):
-            part = data[begin : begin + DATA_BYTES]
-            self._request(WRITE, at + begin, len(part), part)
+            self._request(self.handle.aio_pwrite, data[begin : begin + DATA_BYTES], at + begin)
 
     def flush(self) -> None:
         """Wait until all that was written is on the storage."""
-        self._request(FLUSH, 0, 0)
+        self._request(self.handle.aio_flush)
 
     def extents(self) -> Iterator[tuple[int, int, int]]:
         """Yield place, length and flags of all parts, in their order."""
+        replies: list[list[int]] = []
+
+        def keep(_context: str, _at: int, numbers: list[int], _error: object) -> None:
+            replies.append(numbers)
+
         at = 0
         while at < self.size:
-            chunks = dict(self._request(BLOCK_STATUS, at, min(SPAN_BYTES, self.size - at)))
-            for length, flags in struct.iter_unpack(">II", chunks[STATUS_CHUNK][4:]):
+            self._request(self.handle.aio_block_status, min(SPAN_BYTES, self.size - at), at, keep)
+            numbers = replies.pop()
+            for length, flags in zip(numbers[::2], numbers[1::2], strict=True):
                 yield at, min(length, self.size - at), flags
                 at += length
 
@@ -179,6 +167,7 @@ def served(*arguments: str, seconds: float = ANSWER_SECONDS) -> Iterator[Export]
             with closing(export):
                 yield export
         finally:
+            connection.close()
             # On a lost share, even a killed process may never end.
             with suppress(subprocess.TimeoutExpired):
                 process.wait(END_SECONDS)

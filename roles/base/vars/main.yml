@@ -5,6 +5,8 @@ base_required_packages:
   - driverctl
   - nftables
   - python3-apt
+  # pools
+  - python3-libnbd
   # ceph
   - ceph-common
   - ceph-mgr

@@ -1,0 +1,3 @@
+---
+minor_changes:
+  - base - The nodes get the package ``python3-libnbd``, with which they read and back up disks outside Ceph.
