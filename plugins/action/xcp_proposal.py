@@ -9,7 +9,7 @@ from contextlib import closing
 from ipaddress import IPv4Address
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.module_utils.image.xapi import digits_of
+from ansible_collections.cairn.hci.plugins.module_utils.image.xapi import digits_of, fingerprint_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import inventory_folder, laptop
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import UNCHANGED, Dialog, prompt, stop_at, tell
@@ -68,7 +68,7 @@ class ActionModule(Dialog):
             return work | {"ssh_keys": []}
         self.ask(pool, old, cluster)
         self.look_again(login, old, before)
-        self.pin([client.fingerprint_of(chain) for chain in chains])
+        self.pin([fingerprint_of(chain) for chain in chains])
         if not old.nodes:
             inventory_folder.create_folder(self.folder, text, {})
             passphrase = inventory_folder.unlock(self.folder, None)

@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Talk to a pool of XCP-ng or XenServer: XML-RPC and downloads, over HTTPS (XAPI's "Wire Protocol").
 
-Errors are whole sentences. The password only goes to a host whose certificate is verified.
+Imports and xcp.yml share the session. Errors are whole sentences. The password only goes to a host whose
+certificate is verified.
 
 Private to the collection.
 """
@@ -15,14 +16,16 @@ import hashlib
 import re
 import ssl
 import xmlrpc.client
+from abc import ABC, abstractmethod
 from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
 from http import HTTPStatus
 from http.client import HTTPException, HTTPResponse, HTTPSConnection
+from typing import Any
 from urllib.parse import urlencode, urlsplit
+from xml.parsers.expat import ExpatError
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import PATIENCE, excerpt
-from ansible_collections.cairn.hci.plugins.module_utils.image.xapi_values import Value
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import check_server
 
@@ -37,7 +40,10 @@ LOGIN_OPTIONS = {
 # The options of a module for a VM in a pool.
 XAPI = LOGIN_OPTIONS | {"vm": {"type": "str", "required": True}}
 CONNECT_SECONDS = 30
-LONGEST_ANSWER = 16 * 1024**2
+# The records of 10,000 VMs fit in.
+LONGEST_ANSWER = 256 * 1024**2
+# The last three come from an answer that has another shape.
+BROKEN = (OSError, HTTPException, xmlrpc.client.Error, ExpatError, LookupError, TypeError, ValueError)
 SHOW_FINGERPRINT = "openssl x509 -in /etc/xensource/xapi-ssl.pem -noout -fingerprint -sha256"
 RIGHTS = "give a user with the role vm-admin or a higher one"
 REMEDIES = {
@@ -50,16 +56,16 @@ REMEDIES = {
 class Refused(ResourceError):
     """The pool has answered a call with an error `code`."""
 
-    def __init__(self, host: str, method: str, words: list[str]) -> None:
-        """`words` are the code and its parameters."""
-        self.code, *details = words or ["no answer of XAPI"]
-        if self.code == "HOST_IS_SLAVE":
-            text = f"{host} is not the coordinator of its pool; give {excerpt(' '.join(details))} in the source."
-        else:
-            # A reference says nothing to people, and that of a session is a secret.
-            said = excerpt(" ".join([self.code, *(one for one in details if not one.startswith("OpaqueRef:"))]))
-            text = f"{host} refuses {method} ({said}); {REMEDIES.get(self.code, 'see /var/log/xensource.log there')}."
-        super().__init__(text)
+    def __init__(self, text: str, code: str, details: list[str]) -> None:
+        """`details` are the parameters of the code."""
+        super().__init__(text, code=code)
+        self.details = details
+
+
+def fingerprint_of(chain: str) -> str:
+    """The SHA-256 of the first certificate in a PEM text."""
+    first = "".join(chain.partition(ssl.PEM_FOOTER)[:2])
+    return hashlib.sha256(ssl.PEM_cert_to_DER_cert(first[first.index(ssl.PEM_HEADER) :])).hexdigest()
 
 
 def digits_of(fingerprint: str, show: str = SHOW_FINGERPRINT) -> str:
@@ -101,61 +107,103 @@ def connect(host: str, port: int, fingerprint: str, show: str = SHOW_FINGERPRINT
     return connection
 
 
-class Pool:
-    """A pool, by its coordinator."""
+class Session(ABC):
+    """Calls to a pool's coordinator. XAPI writes its 64-bit numbers as text, and expects them so."""
+
+    # The remedy for a host that doesn't speak XAPI.
+    if_foreign: str
 
     def __init__(self, options: Object) -> None:
-        """`options` are those of XAPI. Nothing is sent yet."""
+        """`options` are LOGIN_OPTIONS. Nothing is sent yet."""
         self.host: str = options["host"]
         self.port: int = options["port"]
         self.login: tuple[str, str] = options["user"], options["password"]
         self.fingerprint = digits_of(options["fingerprint"])
         self.reference = ""
 
-    def send(self, method: str, *values: str, seconds: float = PATIENCE) -> Value:
-        """Return the result of a call. Raise Refused for an error of XAPI."""
-        body = xmlrpc.client.dumps(values, method).encode()
-        with closing(connect(self.host, self.port, self.fingerprint)) as connection:
+    @abstractmethod
+    def explain(self, refusal: str, code: str, details: list[str]) -> str:
+        """Return the message for a refusal, with its remedy."""
+
+    def refused(self, what: str, words: list[str]) -> Refused:
+        """Return the error for a code of XAPI and its parameters."""
+        code, *details = words or ["no reason"]
+        # A reference says nothing to people, and that of a session is a secret.
+        said = excerpt(" ".join([code, *(one for one in details if not one.startswith("OpaqueRef:"))]))
+        return Refused(self.explain(f"{self.host} refuses {what} ({said})", code, details), code, details)
+
+    def connect(self) -> HTTPSConnection:
+        """Return a new, verified connection."""
+        return connect(self.host, self.port, self.fingerprint)
+
+    def send(self, method: str, *values: Any, seconds: float = PATIENCE) -> Any:
+        """Send a call once. ServerProxy would repeat it after a lost connection, and might so create two VMs."""
+        body = xmlrpc.client.dumps(values, method, allow_none=True).encode()
+        with closing(self.connect()) as connection:
             connection.sock.settimeout(seconds)
             try:
                 connection.request("POST", "/", body, {"Content-Type": "text/xml"})
                 with connection.getresponse() as response:
                     if response.status != HTTPStatus.OK:
                         raise HTTPException(f"status {response.status}")
-                    answer = Value.parse(response.read(LONGEST_ANSWER))
-            except (OSError, HTTPException, ValueError) as error:
+                    answer: Any = xmlrpc.client.loads(response.read(LONGEST_ANSWER))[0][0]
+                if answer["Status"] != "Success":
+                    raise self.refused(method, [str(word) for word in answer["ErrorDescription"]])
+                return answer["Value"]
+            except BROKEN as error:
                 raise ResourceError(
-                    f"{self.host} doesn't answer {method} as XAPI does ({excerpt(error)}); give the pool's coordinator "
-                    "in the source, not Xen Orchestra, and run this again."
-                ) from error
-        if answer["Status"].text != "Success":
-            raise Refused(self.host, method, [one.text for one in answer["ErrorDescription"].entries()])
-        return answer["Value"]
+                    f"{self.host} doesn't answer {method} as XAPI does ({excerpt(error)}); {self.if_foreign}, and run "
+                    "this again."
+                ) from None
 
-    def call(self, method: str, *values: str, seconds: float = PATIENCE) -> Value:
-        """The same within :meth:`session`."""
+    def call(self, method: str, *values: object, seconds: float = PATIENCE) -> Any:
+        """Return the result of a call in the session. Log in again if the coordinator has forgotten that."""
+        try:
+            return self.send(method, self.reference, *values, seconds=seconds)
+        except Refused as error:
+            if error.code != "SESSION_INVALID":
+                raise
+        self.log_in()
         return self.send(method, self.reference, *values, seconds=seconds)
+
+    def log_in(self) -> None:
+        """Begin a session."""
+        self.reference = self.send("session.login_with_password", *self.login, "1.0", "cairn.hci")
+
+    def close(self) -> None:
+        """End the session. One that can't be ended expires."""
+        with suppress(ResourceError):
+            self.send("session.logout", self.reference, seconds=CONNECT_SECONDS)
+
+
+class Pool(Session):
+    """The pool from which a VM is imported."""
+
+    if_foreign = "give the pool's coordinator in the source, not Xen Orchestra"
+
+    def explain(self, refusal: str, code: str, details: list[str]) -> str:
+        """Speak of the import's source."""
+        if code == "HOST_IS_SLAVE":
+            return f"{self.host} is not the coordinator of its pool; give {excerpt(' '.join(details))} in the source."
+        return f"{refusal}; {REMEDIES.get(code, 'see /var/log/xensource.log there')}."
 
     @contextmanager
     def session(self) -> Iterator[None]:
         """Be logged in."""
-        self.reference = self.send("session.login_with_password", *self.login, "1.0", "cairn.hci").text
+        self.log_in()
         try:
             yield
         finally:
-            # A session that can't be ended expires.
-            with suppress(ResourceError):
-                self.call("session.logout", seconds=CONNECT_SECONDS)
+            self.close()
 
     def member(self, location: str) -> tuple[str, int, str]:
         """Return address, port and fingerprint of the host of a redirection, for which the coordinator vouches."""
         target = urlsplit(location)
         with self.session():
-            for reference, host in self.call("host.get_all_records").fields().items():
-                if host["address"].text.lower() == target.hostname:
-                    chain = self.call("host.get_server_certificate", reference).text
-                    first = chain.partition(ssl.PEM_HEADER)[2].partition(ssl.PEM_FOOTER)[0]
-                    return target.hostname, target.port or 443, hashlib.sha256(base64.b64decode(first)).hexdigest()
+            for reference, host in self.call("host.get_all_records").items():
+                if host["address"].lower() == target.hostname:
+                    chain = self.call("host.get_server_certificate", reference)
+                    return str(target.hostname), target.port or 443, fingerprint_of(chain)
         raise ResourceError(f"{self.host} refers to {target.hostname!r}, which is no host of its pool; see its log.")
 
     def get(self, place: tuple[str, int, str], path: str) -> HTTPResponse:

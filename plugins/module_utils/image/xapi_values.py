@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The values of XAPI, the management of XCP-ng and XenServer: XML-RPC, in its answers and in an XVA. Pure.
+"""The values of XAPI, the management of XCP-ng and XenServer: XML-RPC, as an XVA has it. Pure.
 
 Private to the collection.
 """

@@ -16,6 +16,7 @@ from contextlib import contextmanager
 from http.client import HTTPException
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import excerpt
+from ansible_collections.cairn.hci.plugins.module_utils.image.ovf_xml import is_on, position
 from ansible_collections.cairn.hci.plugins.module_utils.image.xapi import Pool, Refused
 from ansible_collections.cairn.hci.plugins.module_utils.image.xapi_values import Value
 from ansible_collections.cairn.hci.plugins.module_utils.image.xva import Archive
@@ -45,32 +46,32 @@ class PoolVm:
         except (OSError, HTTPException) as error:
             raise ResourceError(f"The export of {self.title} broke off ({excerpt(error)}); run this again.") from error
 
-    def find(self) -> tuple[str, Value]:
+    def find(self) -> tuple[str, Object]:
         """Return reference and record of the VM with this UUID or name. A snapshot is only found by its UUID."""
         if UUID.fullmatch(self.name):
             try:
-                reference = self.pool.call("VM.get_by_uuid", self.name.lower()).text
+                reference = self.pool.call("VM.get_by_uuid", self.name.lower())
                 return reference, self.pool.call("VM.get_record", reference)
             except Refused as error:
                 if error.code != "UUID_INVALID":
                     raise
-        named = [one.text for one in self.pool.call("VM.get_by_name_label", self.name).entries()]
+        named = self.pool.call("VM.get_by_name_label", self.name)
         records = [(reference, self.pool.call("VM.get_record", reference)) for reference in named]
-        found = [(reference, vm) for reference, vm in records if not vm["is_a_snapshot"].on]
+        found = [(reference, vm) for reference, vm in records if not vm.get("is_a_snapshot")]
         if not found:
             raise ResourceError(f"{self.pool.host} has no VM {self.name!r}; 'xe vm-list' shows the names and UUIDs.")
         if len(found) > 1:
-            uuids = ", ".join(vm["uuid"].text for _reference, vm in found)
+            uuids = ", ".join(vm["uuid"] for _reference, vm in found)
             raise ResourceError(f"{self.pool.host} has {len(found)} VMs {self.name!r}; give one by its UUID: {uuids}.")
         return found[0]
 
-    def refuse_state(self, vm: Value) -> None:
+    def refuse_state(self, vm: Object) -> None:
         """Raise ResourceError for a VM that can't be shut down, or would run twice."""
-        state = vm["power_state"].text.lower()
-        if vm["is_control_domain"].on:
+        state, blocked = vm["power_state"].lower(), vm.get("blocked_operations", {})
+        if vm.get("is_control_domain"):
             raise ResourceError(f"{self.title} is the system of a host; give a VM in the source.")
-        if vm["is_a_snapshot"].on:
-            if self.pool.call("VM.get_power_state", vm["snapshot_of"].text).text.lower() != "halted":
+        if vm.get("is_a_snapshot"):
+            if self.pool.call("VM.get_power_state", vm["snapshot_of"]).lower() != "halted":
                 raise ResourceError(
                     f"{self.title} is a snapshot of a VM that isn't off, and has its addresses; shut that down first."
                 )
@@ -78,14 +79,14 @@ class PoolVm:
             raise ResourceError(
                 f"{self.title} is {state}, so its disks lack what is in its memory; resume it, and run this again."
             )
-        if state == "running" and "clean_shutdown" in vm["blocked_operations"].fields():
+        if state == "running" and "clean_shutdown" in blocked:
             raise ResourceError(f"{self.title} is protected against a shutdown; shut it down, and run this again.")
-        if "export" in vm["blocked_operations"].fields():
+        if "export" in blocked:
             raise ResourceError(f"{self.title} must not be exported; remove 'export' from its blocked-operations.")
 
-    def describe(self, record: Value) -> Object:
+    def describe(self, record: Object) -> Object:
         """Return the machine, with the pool as the place of its disks."""
-        uuid = record["uuid"].text
+        uuid = record["uuid"]
         with self.pool.download("/export_metadata", uuid=uuid, export_snapshots="false") as answer, self.explained():
             description = Archive(answer).description()
             vm = description.choose(uuid)
@@ -99,9 +100,9 @@ class PoolVm:
                     f"Its network {nic['network']!r} is VLAN {vlan}, so the interface gets that tag; if the new bridge "
                     "is inside the VLAN already, declare vm_nics without vlan."
                 )
-        if count := len(record["snapshots"].entries()):
+        if count := len(record.get("snapshots", [])):
             machine["notes"].append(f"Its snapshots ({count}) stay in the pool.")
-        return machine | {"running": record["power_state"].text.lower() == "running"}
+        return machine | {"running": record["power_state"].lower() == "running"}
 
     def usage(self, description: Description, drive: Value) -> Object:
         """Return the `data` of a disk, if the pool knows it. Raise ResourceError if other VMs may write to it."""
@@ -117,21 +118,21 @@ class PoolVm:
 
     def vlan(self, network: Value) -> int:
         """Return the tag of a network, which its description lacks; 0 if it has none."""
-        ports = self.pool.call("network.get_PIFs", self.pool.call("network.get_by_uuid", network["uuid"].text).text)
-        return next((self.pool.call("PIF.get_VLAN", port.text).number for port in ports.entries()), 0)
+        ports = self.pool.call("network.get_PIFs", self.pool.call("network.get_by_uuid", network["uuid"].text))
+        return next((position(self.pool.call("PIF.get_VLAN", port)) for port in ports), 0)
 
-    def stop(self, reference: str, vm: Value, seconds: int) -> None:
+    def stop(self, reference: str, vm: Object, seconds: int) -> None:
         """Shut the VM down, never by force. It must not start with its host, because the new one has its addresses."""
-        if vm["power_state"].text.lower() == "running":
+        if vm["power_state"].lower() == "running":
             try:
                 self.pool.call("VM.clean_shutdown", reference, seconds=seconds)
             except ResourceError as error:
-                if self.pool.call("VM.get_power_state", reference).text.lower() != "halted":
+                if self.pool.call("VM.get_power_state", reference).lower() != "halted":
                     cause = error.code if isinstance(error, Refused) else f"it still runs, and had {seconds} s"
                     raise ResourceError(
                         f"{self.title} did not shut down ({excerpt(cause)}): shut it down there, and run this again."
                     ) from error
-        if vm["other_config"][AUTOSTART].on:
+        if is_on(vm["other_config"].get(AUTOSTART)):
             self.pool.call("VM.remove_from_other_config", reference, AUTOSTART)
 
     def blocks(self, sizes: Mapping[str, int]) -> Iterator[tuple[str, int, bytes]]:
@@ -139,9 +140,9 @@ class PoolVm:
         with self.pool.session():
             _reference, vm = self.find()
             self.refuse_state(vm)
-        if vm["power_state"].text.lower() == "running":
+        if vm["power_state"].lower() == "running":
             raise ResourceError(f"{self.title} is running, so its disks can't be copied; run the import again.")
-        with self.pool.download("/export", uuid=vm["uuid"].text) as answer, self.explained():
+        with self.pool.download("/export", uuid=vm["uuid"]) as answer, self.explained():
             yield from Archive(answer).disks(sizes)
 
 
@@ -154,7 +155,7 @@ def visit(params: Object, check_mode: bool) -> Object:
         reference, vm = old.find()
         old.refuse_state(vm)
         machine = old.describe(vm)
-        starts = vm["other_config"][AUTOSTART].on and not vm["is_a_template"].on
+        starts = is_on(vm["other_config"].get(AUTOSTART)) and not vm["is_a_template"]
         changed = params["stopped"] and (machine["running"] or starts)
         if changed and not check_mode:
             old.stop(reference, vm, params["shutdown_timeout"])

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A session with a pool of XCP-ng, through XenAPI, the client of XAPI's makers.
+"""The session of xcp.yml with a pool of XCP-ng, with its tasks and uploads.
 
 The password only goes to a host whose certificate is pinned or trusted. docs/xapi.md lists the calls.
 
@@ -10,18 +10,15 @@ Private to the collection.
 
 from __future__ import annotations
 
-import hashlib
 import importlib
 import ssl
-import xmlrpc.client
 from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
 from http import HTTPStatus
 from http.client import HTTPException, HTTPSConnection
 from types import ModuleType
-from typing import IO, Any
+from typing import IO
 from urllib.parse import urlencode
-from xml.parsers.expat import ExpatError
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import PATIENCE, excerpt, wait
 from ansible_collections.cairn.hci.plugins.module_utils.image import xapi
@@ -31,24 +28,11 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 LOGIN = {"xapi": {"type": "dict", "required": True, "options": xapi.LOGIN_OPTIONS}}
 POLL_SECONDS = 1.0
 BLOCK_BYTES = 1024**2
-BROKEN = (OSError, HTTPException, xmlrpc.client.Error, ExpatError, TypeError)
 REMEDIES = {
     "SESSION_AUTHENTICATION_FAILED": "check root's password",
     "MESSAGE_METHOD_UNKNOWN": "update the pool to XCP-ng 8.3",
     "OTHER_OPERATION_IN_PROGRESS": xapi.REMEDIES["OTHER_OPERATION_IN_PROGRESS"],
 }
-
-
-class Refused(ResourceError):
-    """The pool has answered with an error, which is the `code`."""
-
-    def __init__(self, host: str, method: str, words: list[str]) -> None:
-        """`words` are the code and its parameters."""
-        code, *self.details = words or ["no reason"]
-        # A reference says nothing to people, and that of a session is a secret.
-        said = excerpt(" ".join([code, *(one for one in self.details if not one.startswith("OpaqueRef:"))]))
-        remedy = REMEDIES.get(code, "see /var/log/xensource.log there, and run this again")
-        super().__init__(f"{host} refuses {method} ({said}); {remedy}.", code=code)
 
 
 def library(name: str) -> ModuleType:
@@ -74,69 +58,31 @@ def unreachable(host: str, port: int, reason: object) -> ResourceError:
     return ResourceError(f"{host} doesn't answer on port {port} ({reason}); check its address, and that it is on.")
 
 
-def fingerprint_of(chain: str) -> str:
-    """The SHA-256 of the first certificate in a PEM text."""
-    first = "".join(chain.partition(ssl.PEM_FOOTER)[:2])
-    return hashlib.sha256(ssl.PEM_cert_to_DER_cert(first[first.index(ssl.PEM_HEADER) :])).hexdigest()
-
-
 def shown_fingerprint(host: str, port: int) -> str:
     """The fingerprint of the certificate that a host shows. Nothing is sent to it."""
     try:
-        return fingerprint_of(ssl.get_server_certificate((host, port), timeout=xapi.CONNECT_SECONDS))
+        return xapi.fingerprint_of(ssl.get_server_certificate((host, port), timeout=xapi.CONNECT_SECONDS))
     except OSError as error:
         raise unreachable(host, port, error) from error
 
 
-class Transport(xmlrpc.client.Transport):
-    """A new, verified connection for each call."""
+class Client(xapi.Session):
+    """A pool, by its coordinator."""
 
-    def __init__(self, host: str, port: int, fingerprint: str) -> None:
-        """Nothing is sent yet."""
-        super().__init__()
-        self.place = host, port, fingerprint
-
-    def make_connection(self, host: Any) -> HTTPSConnection:
-        """Connect. Transport.close() ends the connection."""
-        connection = connect(*self.place)
-        connection.sock.settimeout(PATIENCE)
-        self._connection = host, connection
-        return connection
-
-    def request(self, host: Any, handler: str, request_body: Any, verbose: bool = False) -> Any:
-        """Send a call once. Python would repeat it after a lost connection, and might so create two VMs."""
-        with closing(self):
-            return self.single_request(host, handler, request_body)
-
-
-class Client:
-    """A pool, by its coordinator. XAPI writes its 64-bit numbers as text, and expects them so."""
+    if_foreign = "check that it is a host of XCP-ng"
 
     def __init__(self, options: Object) -> None:
         """Log in. `options` are those of LOGIN."""
-        self.host: str = options["host"]
-        self.port: int = options["port"]
-        self.binding = library("XenAPI")
-        transport = Transport(self.host, self.port, xapi.digits_of(options["fingerprint"]))
-        self.session = self.binding.Session(f"https://{self.host}:{self.port}/", transport=transport)
-        self.call("login_with_password", options["user"], options["password"], "1.0", "cairn.hci")
+        super().__init__(options)
+        self.log_in()
 
-    def close(self) -> None:
-        """Log out. A session that can't be ended expires."""
-        with suppress(ResourceError):
-            self.call("session.logout")
+    def explain(self, refusal: str, code: str, details: list[str]) -> str:
+        """Speak of the playbook's login."""
+        return f"{refusal}; {REMEDIES.get(code, 'see /var/log/xensource.log there, and run this again')}."
 
-    def call(self, method: str, *values: object) -> Any:
-        """Return the result of a call. XenAPI logs in again if the coordinator has forgotten the session."""
-        try:
-            return self.session.xenapi_request(method, values)
-        except self.binding.Failure as error:
-            raise Refused(self.host, method, error.details) from None
-        except BROKEN as error:
-            raise ResourceError(
-                f"{self.host} doesn't answer {method} as XAPI does ({excerpt(error)}); check that it is a host of "
-                "XCP-ng, and run this again."
-            ) from None
+    def connect(self) -> HTTPSConnection:
+        """Return a new, verified connection from this machine."""
+        return connect(self.host, self.port, self.fingerprint)
 
     def records(self, kind: str) -> dict[str, Object]:
         """All objects of a class, by reference."""
@@ -156,7 +102,7 @@ class Client:
             ended = ("success", "failure", "cancelled")
             wait(lambda: self.call("task.get_record", task)["status"] in ended, seconds, late, pause=POLL_SECONDS)
             if (record := self.call("task.get_record", task))["status"] != "success":
-                raise Refused(self.host, what, record["error_info"])
+                raise self.refused(what, record["error_info"])
         finally:
             with suppress(ResourceError):
                 self.call("task.destroy", task)
@@ -168,9 +114,9 @@ class Client:
 
     def upload(self, host: str, address: str, disk: str, content: IO[bytes], size: int) -> None:
         """Fill a disk on the host that has it. The coordinator vouches for the certificate of that host."""
-        fingerprint = fingerprint_of(self.call("host.get_server_certificate", host))
+        fingerprint = xapi.fingerprint_of(self.call("host.get_server_certificate", host))
         task = self.call("task.create", "cairn.hci", "Fill a disk")
-        query = urlencode({"session_id": self.session.handle, "task_id": task, "vdi": disk, "format": "raw"})
+        query = urlencode({"session_id": self.reference, "task_id": task, "vdi": disk, "format": "raw"})
         # The status 200 comes before the first byte is written, so only the task knows the outcome.
         with self.following(task, "the upload", PATIENCE), closing(connect(address, self.port, fingerprint)) as link:
             link.sock.settimeout(PATIENCE)

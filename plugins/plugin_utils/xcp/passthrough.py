@@ -12,6 +12,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import PATIENCE, wait
+from ansible_collections.cairn.hci.plugins.module_utils.image.xapi import Refused
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import tell
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
@@ -143,7 +144,7 @@ class Passthrough(client.PoolResource):
         try:
             self.client.job("host.evacuate", host.reference, seconds=seconds)
             self.client.call("host.reboot", host.reference)
-        except client.Refused:
+        except Refused:
             with suppress(ResourceError):
                 self.client.call("host.enable", host.reference)
             raise
@@ -151,7 +152,7 @@ class Passthrough(client.PoolResource):
         for guest in guests:
             try:
                 self.client.job("VM.pool_migrate", guest.reference, host.reference, {}, seconds=seconds)
-            except client.Refused as error:
+            except Refused as error:
                 self.warnings.append(f"{guest.name} has not returned to {host.name}: {error}")
 
     def await_return(self, host: Host, controllers: list[str]) -> None:

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from ansible_collections.cairn.hci.plugins.module_utils.image.xapi import SHOW_FINGERPRINT
+from ansible_collections.cairn.hci.plugins.module_utils.image.xapi import SHOW_FINGERPRINT, Refused
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import UNCHANGED, prompt, tell
 from ansible_collections.cairn.hci.plugins.plugin_utils.xcp import client
@@ -43,7 +43,7 @@ def log_in(address: str, port: int, password: str, pinned: list[str]) -> tuple[c
 
     try:
         return attempt(address)
-    except client.Refused as error:
+    except Refused as error:
         if error.code != "HOST_IS_SLAVE":
             raise
         return attempt(error.details[0])

@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.image.xapi_vm import PoolVm
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
-from tests.unit.plugins.module_utils.image.pool import PASSWORD, Host
+from tests.unit.plugins.module_utils.image.pool import PASSWORD, Handler, Host
 from tests.unit.plugins.module_utils.image.xvas import MAC, MIB, UUID, patchy
 
 DISKS = [patchy(0, 3, size=5 * MIB), patchy(2, size=3 * MIB)]
@@ -140,6 +140,23 @@ def test_a_failed_login_says_what_to_do(host, visit):
     assert "check the user in the source, and url_password" in visit({"password": "<pass>word"})["msg"]
     host.failures["session.login_with_password"] = ("HOST_IS_SLAVE", "192.0.2.1")
     assert "not the coordinator of its pool; give 192.0.2.1" in visit()["msg"]
+
+
+def test_a_session_that_the_pool_has_forgotten_begins_again(host):
+    pool = PoolVm(options(host)).pool
+    with pool.session():
+        host.sessions.clear()
+        assert pool.call("VM.get_power_state", "OpaqueRef:vm") == "Halted"
+
+
+@pytest.mark.parametrize(
+    "body", [b"", b"<html/>", b"<params/>", b"<params><value>a</value></params>", b"<params><int>a</int></params>"]
+)
+def test_a_server_that_does_not_speak_xapi_is_named(host, visit, monkeypatch, body):
+    answer = Handler.answer
+    monkeypatch.setattr(Handler, "answer", lambda self, status, _body: answer(self, status, body))
+    assert re.search(r"doesn't answer session.login_with_password as XAPI does .* not Xen Orchestra", visit()["msg"])
+    host.sessions.clear()
 
 
 def test_a_host_that_is_off_is_named(tmp_path, visit):

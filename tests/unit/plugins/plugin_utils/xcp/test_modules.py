@@ -1,4 +1,4 @@
-"""The modules for XCP-ng, through XenAPI and TLS, against the stand-in."""
+"""The modules for XCP-ng, through TLS, against the stand-in."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ import tarfile
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.image.xapi import Refused
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.xcp import client, image, passthrough, trust, vms
 
@@ -303,7 +304,7 @@ def test_the_stand_in_refuses_what_is_not_in_the_description(pool):
         "HANDLE_INVALID": ("host.enable", "OpaqueRef:host-gone"),
     }
     for code, call in wrong.items():
-        with pytest.raises(client.Refused, match=code):
+        with pytest.raises(Refused, match=code):
             session.call(*call)
     assert len(pool.violations) == len(wrong)
     pool.violations.clear()
