@@ -8,7 +8,6 @@ The exporter for nodes passes the file on to Prometheus. cairn-metrics.timer sta
 
 from __future__ import annotations
 
-import json
 import os
 import ssl
 import subprocess
@@ -22,6 +21,7 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.basics import ADMIN, CONF, execute
 from ansible_collections.cairn.hci.plugins.module_utils.disk import smart, smartctl
 from ansible_collections.cairn.hci.plugins.module_utils.node.updates import waiting_updates
+from ansible_collections.cairn.hci.plugins.module_utils.prometheus import Sample, exposition
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import connection
 
@@ -47,8 +47,6 @@ MEANINGS = {
     "cairn_backup_test_failed": "Whether its last backup doesn't start, or was not tested in time.",
     "cairn_metrics_failed": "Whether a part of these metrics is missing; the journal of cairn-metrics says why.",
 }
-
-Sample = tuple[str, dict[str, str], float]
 
 
 def disks() -> Iterator[Sample]:
@@ -122,22 +120,6 @@ def backups(known: dict[str, Any]) -> Iterator[Sample]:
             yield "cairn_backup_test_failed", labels, bool(record.get("test_problem")) or late
 
 
-def label_value(text: str) -> str:
-    """Return a label's value. Prometheus would reject the whole file for one of JSON's other escapes."""
-    return json.dumps("".join(one if one.isprintable() else "?" for one in text), ensure_ascii=False)
-
-
-def lines(samples: list[Sample]) -> Iterator[str]:
-    """Yield all metrics in Prometheus's text format."""
-    for metric, meaning in MEANINGS.items():
-        yield f"# HELP {metric} {meaning}"
-        yield f"# TYPE {metric} gauge"
-        for name, labels, value in samples:
-            if name == metric:
-                shown = ",".join(f"{label}={label_value(text)}" for label, text in labels.items())
-                yield f"{name}{{{shown}}} {float(value)}"
-
-
 def main() -> int:
     """Replace the file at once, so that the exporter never reads half of it. Return 1 if a part is missing."""
     parts: dict[str, Callable[[], Iterator[Sample]]] = {
@@ -157,6 +139,6 @@ def main() -> int:
             failed.add(part)
         samples.append(("cairn_metrics_failed", {"part": part}, part in failed))
     new = FILE.with_suffix(".new")
-    new.write_text("\n".join(lines(samples)) + "\n", encoding="utf-8")
+    new.write_text(exposition(MEANINGS, samples), encoding="utf-8")
     os.replace(new, FILE)
     return int(bool(failed))

@@ -9,12 +9,13 @@ needs no rights.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from contextlib import closing
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import libvirt, say
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.monitors import Monitors
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.stats import domain_stats
+from ansible_collections.cairn.hci.plugins.module_utils.prometheus import exposition
 
 # The metric, its meaning, and the fields of libvirt (man virsh, domstats) that add up to it.
 METRICS = (
@@ -53,14 +54,15 @@ def value(stats: Mapping[str, int], fields: tuple[str, ...]) -> float | None:
     return None if found is None else found * FACTORS.get(name, 1)
 
 
-def lines(vms: Mapping[str, Mapping[str, int]]) -> Iterator[str]:
-    """Yield all metrics in Prometheus's text format."""
-    for metric, meaning, fields in METRICS:
-        yield f"# HELP {metric} {meaning}"
-        yield f"# TYPE {metric} {'counter' if metric.endswith('_total') else 'gauge'}"
-        for name, stats in sorted(vms.items()):
-            if (found := value(stats, fields)) is not None:
-                yield f'{metric}{{vm="{name}"}} {found}'
+def text(vms: Mapping[str, Mapping[str, int]]) -> str:
+    """Return all metrics in Prometheus's text format."""
+    samples = (
+        (metric, {"vm": name}, found)
+        for name, stats in sorted(vms.items())
+        for metric, _meaning, fields in METRICS
+        if (found := value(stats, fields)) is not None
+    )
+    return exposition({metric: meaning for metric, meaning, _fields in METRICS}, samples)
 
 
 def main() -> None:
@@ -74,4 +76,4 @@ def main() -> None:
             found = domain_stats(connection, running, groups, monitors)
     except libvirt.libvirtError as error:
         raise SystemExit(str(error)) from error
-    say("\n".join(lines({domain.name(): stats for domain, stats in found})))
+    say(text({domain.name(): stats for domain, stats in found}).rstrip())

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import json
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from datetime import datetime
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from ansible_collections.cairn.hci.plugins.module_utils.prometheus import Sample, exposition
 from cryptography import x509
 from fastapi import APIRouter, Request
 from fastapi.responses import PlainTextResponse
@@ -35,8 +35,6 @@ MEANINGS = {
     "cairn_inventory_differs": "What site.yml would change in the cluster, according to the last nightly check.",
     "cairn_certificate_end_seconds": "When the console's certificate ends, in seconds since 1970.",
 }
-
-Sample = tuple[str, dict[str, str], float]
 
 
 def of_state(state: State) -> Iterator[Sample]:
@@ -67,18 +65,6 @@ def of_certificate(file: Path) -> Iterator[Sample]:
     yield "cairn_certificate_end_seconds", {"node": "the manager", "file": str(file)}, end.timestamp()
 
 
-def lines(samples: Iterable[Sample]) -> Iterator[str]:
-    """Yield samples in Prometheus's text format."""
-    found = list(samples)
-    for metric, meaning in MEANINGS.items():
-        yield f"# HELP {metric} {meaning}"
-        yield f"# TYPE {metric} gauge"
-        for name, labels, value in found:
-            if name == metric:
-                shown = ",".join(f"{label}={json.dumps(text, ensure_ascii=False)}" for label, text in labels.items())
-                yield f"{metric}{{{shown}}} {float(value)}"
-
-
 @router.get("/metrics")
 def metrics(request: Request, parts: Parts) -> PlainTextResponse:
     """Return all metrics to a program on this machine; nobody logs in for this."""
@@ -91,4 +77,4 @@ def metrics(request: Request, parts: Parts) -> PlainTextResponse:
         text = "The console gets no certificate by ACME. Its page Users says why."
         labels = {"kind": "acme", "about": "", "page": "manager/install#a-certificate-by-acme", "text": text}
         samples.append(("cairn_problem", labels | {"level": "warning"}, 1))
-    return PlainTextResponse("\n".join(lines(samples)) + "\n")
+    return PlainTextResponse(exposition(MEANINGS, samples))

@@ -13,6 +13,7 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.cairn.hci.plugins.module_utils.disk import smartctl
+from ansible_collections.cairn.hci.plugins.module_utils.prometheus import exposition
 from cairn.server.cluster import alerts, queries
 from cairn.server.monitoring import metrics as manager_metrics
 
@@ -179,7 +180,7 @@ def test_the_load_of_a_vm() -> None:
     stats |= {"block.count": 2, "block.0.rd.bytes": 100, "block.1.rd.bytes": 11, "block.0.wr.bytes": 7}
     stats |= {"block.0.wr.times": 10**9, "block.1.fl.times": 10**9, "vcpu.0.delay": 10**9, "vcpu.1.delay": 10**9}
     memory = {"balloon.available": 1 << 20, "balloon.usable": 1 << 18}
-    text = "\n".join(vm_metrics.lines({"web1": stats | memory, "db1": stats}))
+    text = vm_metrics.text({"web1": stats | memory, "db1": stats})
     assert 'cairn_vm_cpu_seconds_total{vm="web1"} 3.5' in text
     assert 'cairn_vm_read_bytes_total{vm="web1"} 111' in text
     assert f'cairn_vm_memory_used_bytes{{vm="web1"}} {3 << 28}' in text
@@ -194,9 +195,9 @@ def test_the_load_of_a_vm() -> None:
 
 def test_prometheus_understands_the_scripts(server) -> None:
     server["/dev/sda", "auto"] = disk("\x01\t\ufffd", model_name='ACME "4T"\\\n')
-    disks = list(node_metrics.disks())
-    for lines in (node_metrics.lines(disks), vm_metrics.lines({"web1": {}}), manager_metrics.lines([])):
-        text = "\n".join(lines) + "\n"
+    disks = exposition(node_metrics.MEANINGS, node_metrics.disks())
+    problems = exposition(manager_metrics.MEANINGS, [("cairn_problem", {"text": "a\tb\r\nc"}, 1)])
+    for text in (disks, vm_metrics.text({"web1": {}}), problems):
         done = subprocess.run(["promtool", "check", "metrics"], input=text, capture_output=True, text=True, check=False)
         assert "error" not in done.stderr
 
