@@ -235,7 +235,7 @@ first:
       - tests/lab/harness/{person,room}.py
   - what: the storage of a pool of XCP-ng
     run: [test-xcp]
-    paths: [playbooks/xcp.yml, plugins/plugin_utils/xcp, "plugins/*/{xcp_proposal,xapi_cloud_vm,xapi_passthrough,xapi_sr}.py", tests/xcp]
+    paths: [playbooks/xcp.yml, plugins/plugin_utils/xcp, "plugins/*/{xcp_proposal,image/xapi,xapi_cloud_vm,xapi_passthrough,xapi_sr}.py", tests/xcp]
   - what: the adoption of a Ceph
     run: [test-adoption]
     paths:
@@ -407,7 +407,7 @@ first:
       - manager/cairn/server/{*.py,changes,cluster,guests,inventory,monitoring,runs}
       - roles/{manager,monitoring}
       - playbooks/{steps/manager.yml,steps/inventory.yml,steps/publish.yml,vars/verbs.yml}
-      - plugins/*/{watch,cluster/manager.py,agent/*_metrics.py,vm/steps.py,operations}
+      - plugins/*/{watch,cluster/manager.py,agent/*_metrics.py,prometheus.py,vm/steps.py,operations}
       - tests/lab/harness/changes.py
 
   # What every cluster uses
