@@ -14,7 +14,7 @@ import os
 import subprocess
 import time
 from collections.abc import Callable, Container
-from typing import Any
+from typing import Any, TypeVar
 
 from ansible_collections.cairn.hci.plugins.module_utils import basics
 from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInstalled, Object, ResourceError
@@ -30,6 +30,7 @@ ANY = range(-64, 256)
 # Characters that a guest may add to a message: enough for any file name.
 QUOTED = 300
 
+Result = TypeVar("Result")
 say = basics.say
 
 
@@ -144,3 +145,15 @@ def wait(condition: Callable[[], bool], seconds: float, complaint: str = "", *, 
             return False
         time.sleep(pause or LOOK)
     return True
+
+
+def retry(action: Callable[[], Result], *errors: type[Exception], seconds: float, pause: float = 0) -> Result:
+    """Repeat an action that raises one of `errors`. After `seconds`, let the last error through."""
+    deadline = time.monotonic() + seconds
+    while True:
+        try:
+            return action()
+        except errors:
+            if time.monotonic() >= deadline:
+                raise
+        time.sleep(pause or LOOK)

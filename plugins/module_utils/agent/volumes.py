@@ -16,6 +16,7 @@ from contextlib import suppress
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import say
+from ansible_collections.cairn.hci.plugins.module_utils.command import retry
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import FOREIGN, NAMESPACE
 from ansible_collections.cairn.hci.plugins.module_utils.migrate import disks
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
@@ -84,16 +85,10 @@ def refusal(vm: str, xml: str) -> str:
         volumes = volumes_of(xml)
         if local := [f"{pool.name}/{name}" for pool, name in volumes if pool.can.local]:
             disks.claim_own(vm, local)
-        while True:
-            try:
-                acquire(volumes)
-                return ""
-            except VolumeBusy:
-                if time.monotonic() > deadline:
-                    raise
-                time.sleep(1)
+        retry(lambda: acquire(volumes), VolumeBusy, seconds=deadline - time.monotonic(), pause=1)
     except ResourceError as error:
         return str(error)
+    return ""
 
 
 def hook(vm: str, operation: str, xml: str) -> None:

@@ -15,11 +15,13 @@ import re
 import socket
 import struct
 import time
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import external_settings
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import owner
+from ansible_collections.cairn.hci.plugins.module_utils.command import retry
 from ansible_collections.cairn.hci.plugins.module_utils.disk import bluestore, lvm_metadata
 from ansible_collections.cairn.hci.plugins.module_utils.disk import content as disk_content
 from ansible_collections.cairn.hci.plugins.module_utils.disk.lsblk import links_by_device
@@ -205,22 +207,17 @@ class Lock:
 
     def take(self) -> None:
         """Take the lock. Raise ResourceError if that takes too long."""
-        deadline = time.monotonic() + self.seconds
         handle = os.open(self.path, os.O_WRONLY | os.O_CREAT | os.O_CLOEXEC, 0o600)
-        while True:
-            try:
-                fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            except BlockingIOError:
-                if time.monotonic() > deadline:
-                    os.close(handle)
-                    raise ResourceError(
-                        f"An earlier run is still working on Ceph on this node after {self.seconds:g} s; find its "
-                        f"process with 'fuser {self.path}', and run this again when it has ended."
-                    ) from None
-                time.sleep(0.2)
-            else:
-                self.handle = handle
-                return
+        take = partial(fcntl.flock, handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        try:
+            retry(take, BlockingIOError, seconds=self.seconds, pause=0.2)
+        except BlockingIOError:
+            os.close(handle)
+            raise ResourceError(
+                f"An earlier run is still working on Ceph on this node after {self.seconds:g} s; find its "
+                f"process with 'fuser {self.path}', and run this again when it has ended."
+            ) from None
+        self.handle = handle
 
     def release(self) -> None:
         """Release the lock."""

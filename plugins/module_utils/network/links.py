@@ -9,10 +9,10 @@ Private to the collection.
 from __future__ import annotations
 
 import re
-import time
 from dataclasses import asdict, replace
 
 from ansible_collections.cairn.hci.plugins.module_utils.calls import wanted_objects
+from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.network import bridge, guard, takeover
 from ansible_collections.cairn.hci.plugins.module_utils.network import change as network_change
 from ansible_collections.cairn.hci.plugins.module_utils.network import checks as network_checks
@@ -176,12 +176,7 @@ class Bridge(Resource):
         if token != guard.token_of(guard.PENDING):
             raise ResourceError(guard.TOO_LATE)
         # A DHCP lease can take long, such as behind spanning tree. The other half is left for the confirmation.
-        deadline = time.monotonic() + timeout / 2
-        missing = self.missing()
-        while missing and time.monotonic() < deadline:
-            time.sleep(0.1)
-            missing = self.missing()
-        if missing:
+        if not wait(lambda: not self.missing(), timeout / 2, pause=0.1) and (missing := self.missing()):
             with guard.lock():  # The timer's rollback may be under way.
                 if token != guard.token_of(guard.PENDING):
                     raise ResourceError(f"the change took longer than the rollback timeout of {timeout} s")

@@ -9,7 +9,6 @@ Private to the collection. Programs on the nodes use it without Ansible.
 from __future__ import annotations
 
 import os
-import time
 import uuid
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
@@ -17,7 +16,7 @@ from threading import Event, Thread
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import librados
-from ansible_collections.cairn.hci.plugins.module_utils.command import LOOK
+from ansible_collections.cairn.hci.plugins.module_utils.command import retry
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Taken
 
 OBJECT = "cairn.locks"
@@ -29,20 +28,16 @@ MAY_RENEW = 1
 @contextmanager
 def exclusive(ioctx: Any, name: str, seconds: float = 0) -> Iterator[None]:
     """Hold the lock `name`, such as `snapshot/web1`, in a pool. Raise Taken if it is not free within `seconds`."""
-    rados, cookie, deadline = librados(), str(uuid.uuid4()), time.monotonic() + seconds
+    rados, cookie = librados(), str(uuid.uuid4())
     own = f"{os.uname().nodename}, process {os.getpid()}"
 
     def take(flags: int = 0) -> None:
         ioctx.lock_exclusive(OBJECT, name, cookie, own, DURATION, flags)
 
-    while True:
-        try:
-            take()
-            break
-        except (rados.ObjectBusy, rados.ObjectExists) as error:
-            if time.monotonic() >= deadline:
-                raise Taken(f"{name}: another process is working on it; try again later.") from error
-            time.sleep(LOOK)
+    try:
+        retry(take, rados.ObjectBusy, rados.ObjectExists, seconds=seconds)
+    except (rados.ObjectBusy, rados.ObjectExists) as error:
+        raise Taken(f"{name}: another process is working on it; try again later.") from error
     done = Event()
 
     def renew() -> None:

@@ -25,7 +25,7 @@ from contextlib import contextmanager, suppress
 from threading import Event, Thread
 
 from ansible_collections.cairn.hci.plugins.module_utils import etcd
-from ansible_collections.cairn.hci.plugins.module_utils.command import LOOK
+from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import (
     Connection,
@@ -186,12 +186,10 @@ class EtcdStore(Store):
     @contextmanager
     def lock(self, name: str, seconds: float = 0) -> Iterator[None]:
         """Hold a key with a lease. Errors of the work that is done under it pass unchanged."""
-        lock, deadline, done = Lock(self.client, self._lock_key(name)), time.monotonic() + seconds, Event()
+        lock, done = Lock(self.client, self._lock_key(name)), Event()
         with explained(f"The lock {name}", "taken"):
-            while not lock.take():
-                if time.monotonic() >= deadline:
-                    raise Taken(f"{name}: another process is working on it; try again later.")
-                time.sleep(LOOK)
+            if not wait(lock.take, seconds):
+                raise Taken(f"{name}: another process is working on it; try again later.")
         thread = Thread(target=lock.renew_until, args=(done,), daemon=True)
         thread.start()
         try:

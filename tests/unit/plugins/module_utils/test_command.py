@@ -3,7 +3,15 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.command import ANY, CommandFailed, output, run, succeeds, wait
+from ansible_collections.cairn.hci.plugins.module_utils.command import (
+    ANY,
+    CommandFailed,
+    output,
+    retry,
+    run,
+    succeeds,
+    wait,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInstalled, ResourceError
 
 FAILS = ("sh", "-c", "echo out; echo one >&2; echo two >&2; exit 3")
@@ -43,3 +51,19 @@ def test_waiting_ends() -> None:
 def test_a_program_answers_in_english_whatever_language_the_login_has(monkeypatch):
     monkeypatch.setenv("LANGUAGE", "de_AT:de")
     assert run("printenv", "LANGUAGE", "LC_ALL").split() == ["C", "C.UTF-8"]
+
+
+def test_an_action_is_repeated_only_for_its_errors_and_only_for_a_while() -> None:
+    def action() -> str:
+        if errors:
+            raise errors.pop(0)
+        return "done"
+
+    errors = [KeyError(), OSError()]
+    assert retry(action, KeyError, OSError, seconds=60, pause=0.001) == "done"
+    errors = [KeyError(), OSError()]
+    with pytest.raises(OSError, match=r"^$"):
+        retry(action, KeyError, seconds=60, pause=0.001)
+    errors = [KeyError("first"), KeyError("second")]
+    with pytest.raises(KeyError, match="first"):
+        retry(action, KeyError, seconds=0)
