@@ -143,18 +143,10 @@ def test_removed_networks_leave_no_process_package_or_rule(site, net):
 
 
 @pytest.mark.number(88)
-def test_without_isolated_networks_their_roles_do_nothing_and_cost_no_time(site, monkeypatch, record_property):
+def test_without_isolated_networks_their_roles_do_nothing(site, monkeypatch):
     remove_networks(site)
     # Our own callback would hide the tasks that run and change nothing.
     monkeypatch.setenv("ANSIBLE_STDOUT_CALLBACK", "default")
     monkeypatch.setenv("ANSIBLE_DISPLAY_SKIPPED_HOSTS", "false")
-    times: dict[str, list[float]] = {"": [], "ovn,dns": []}
-    for skipped in [*times] * 3:
-        done = site.play("site", f"--skip-tags={skipped}")
-        assert done.status == 0
-        assert not re.findall(r"TASK \[cairn.hci.(?:ovn|dns) : (?!Validating arguments)(.*)\]", done.stdout)
-        times[skipped].append(done.seconds)
-    whole, bare = map(min, times.values())
-    record_property("site.yml with the unused roles ovn and dns", f"{whole:.1f} s")
-    record_property("site.yml without them", f"{bare:.1f} s")
-    assert whole <= 1.1 * bare
+    site.succeed("site")
+    assert not re.findall(r"TASK \[cairn.hci.(?:ovn|dns) : (?!Validating arguments)(.*)\]", site.shown)

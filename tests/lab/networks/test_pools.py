@@ -53,9 +53,10 @@ def test_an_address_follows_a_renamed_vm_and_is_free_after_a_removal(site, play)
     assert sorted(known.values()) == POOL
     expect_guests(site, known)
 
-    # The rename also removes the other VM.
     hosts |= {"renamed": hosts.pop("first"), "second": {"vm_state": "absent"}}
     play("vm/rename", vm="first", new_name="renamed")
+    assert addresses(site) == {"renamed": known["first"], "second": known["second"]}
+    play("site", "--tags", "vm")
     assert addresses(site) == {"renamed": known["first"]}
 
     hosts["third"] = dict(TINY)
