@@ -18,6 +18,7 @@ from typing import Any
 import changelog
 import failover_table
 import results_page
+import verb_playbooks
 import yaml
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -335,6 +336,7 @@ def files() -> dict[Path, str]:
         AT_ONCE: pairs_page(),
         KINDS_PAGE: kinds_page(),
         PORTS_PAGE: ports_page(),
+        **verb_playbooks.playbooks(),
     }
     for name, spec in roles().items():
         made |= {ROOT / "roles" / name / "README.md": role_page(name, spec)}

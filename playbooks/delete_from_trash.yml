@@ -1,20 +1,25 @@
 ---
-# ansible-playbook playbooks/delete_from_trash.yml -e image=web1.disk1 -e id=5e3a1f6b8b45 [-e pool=vms]
+# ansible-playbook playbooks/delete_from_trash.yml -e image=... [-e pool=...] -e id=...
+# Made by `make docs`; edit its entry in playbooks/vars/verbs.yml, or its function in plugins/module_utils/verbs/.
 - name: Get the state of the nodes
   ansible.builtin.import_playbook: steps/ask.yml
   vars:
     _verb: none
     need_images: "{{ storage_pools | default(none) is mapping }}"
+    need_lock: false # The VM is claimed instead.
     need_pacemaker: false
-    cluster_lock: false
 
 - name: Delete an image in the trash for good
   hosts: "{{ query('cairn.hci.decided', '_asked.with_disks') }}"
   gather_facts: false
   tasks:
     - name: Delete the image
-      cairn.hci.rbd_trash:
-        name: "{{ image | default('') or omit }}"
-        pool: "{{ pool | default('') or omit }}"
-        id: "{{ id | default('') | string }}"
-        state: absent
+      cairn.hci.step:
+        run_verb:
+          verb: trash:delete_from_trash
+          answers:
+            image: "{{ image | default('') }}"
+            pool: "{{ pool | default('') }}"
+            id: "{{ id | default('') }}"
+          nodes: "{{ groups['nodes'] }}"
+          storage_vms: "{{ groups['storage_vms'] | default([]) }}"

@@ -329,10 +329,10 @@ first:
     run: ["test-disks:disks"]
     paths:
       - playbooks/vm/{clone.yml,export.yml,foreign,import.yml,rollback.yml,*snapshot*}
-      - plugins/module_utils/{image,pools,snapshot,transfer}
+      - plugins/module_utils/{image,pools,snapshot,transfer,verbs/snapshots.py}
       - plugins/*/{appliance_info.py,foreign*,import*,steps/rbd_import.py,vm_clone.py,vm_disk.py,vm_export.py,vm_snapshot*}
       - tests/lab/harness/pair.py
-  - {what: the trash, run: ["test-day:away"], paths: ["playbooks/*trash.yml", plugins/module_utils/trash, "plugins/*/{rbd_trash*,trash_table.yml}"]}
+  - {what: the trash, run: ["test-day:away"], paths: ["playbooks/*trash.yml", plugins/module_utils/trash, "plugins/*/{rbd_trash*,trash_table.yml,verbs/trash.py}"]}
   - {what: an external Ceph, run: ["test-services:external"], paths: ["roles/ceph/*/external*", "plugins/*/{ceph/external,steps/ceph_external_pool}.py"]}
   - what: storage for others
     run: ["test-services:services"]
@@ -347,7 +347,7 @@ first:
     paths:
       - playbooks/{vm,steps}/*migrat*
       - plugins/*/{migrat*,pacemaker/*migration*,pacemaker/moves.py,pacemaker/underway.py,libvirt/arrival.py}
-      - plugins/*/{vm_migration.py,ha/migration.py,pacemaker/ownership.py,pacemaker/scope.py,command_line}
+      - plugins/*/{vm_migration.py,ha/migration.py,verbs/migrations.py,pacemaker/ownership.py,pacemaker/scope.py,command_line}
       - roles/ha/*/{*migrat*,cairn-move.service}
       - plugins/module_utils/libvirt/release.py
       - tests/lab/harness/migrations.py
@@ -426,6 +426,6 @@ first:
       - playbooks/{site.yml,status.yml,support.yml,verify.yml,steps,vars,vm/power.yml}
       - plugins/{action,callback,filter,inventory,lookup,modules}
       - plugins/plugin_utils/{actions,capacity,cluster,common,ha,internals,planning,read,reports,runs,storage,support,verbs,vm}
-      - plugins/module_utils/{*.py,agent,ceph,ha,health,libvirt,look,node,pacemaker,rbd,steps,store,support}
+      - plugins/module_utils/{*.py,agent,ceph,ha,health,libvirt,look,node,pacemaker,rbd,steps,store,support,verbs}
       - tests/integration
   - {what: what every test on a lab uses, run: [test-wide], paths: [lab, "tests/lab/{conftest.py,harness}"]}

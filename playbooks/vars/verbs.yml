@@ -1,6 +1,7 @@
 ---
 # What an operator does: each playbook with its questions. The manager's forms and API, the command `cairn`, AWX's job templates and the
 # page docs/handbook/playbooks.md are made from this file. Its fields are those of Verb and Question in manager/cairn/models/runs.py.
+# With a `play`, `make docs` writes the playbook, too. That runs the `check` of plugin_utils/verbs/checks.py, and the function in module_utils/verbs/.
 verbs:
   - name: power
     title: Start, stop, pause or restart VMs
@@ -47,6 +48,8 @@ verbs:
   - name: snapshot
     title: Take a snapshot
     playbook: vm/snapshot.yml
+    play: Take snapshots of VMs
+    check: snapshot
     help: All disks at one moment. The VM keeps running.
     page: vms/snapshots
     about: vm
@@ -73,6 +76,8 @@ verbs:
   - name: remove_snapshot
     title: Remove a snapshot
     playbook: vm/remove_snapshot.yml
+    play: Remove snapshots of a VM
+    check: one_snapshot
     help: Frees the space that only this snapshot needs.
     page: vms/snapshots
     about: vm
@@ -87,6 +92,8 @@ verbs:
   - name: rollback
     title: Roll back to a snapshot
     playbook: vm/rollback.yml
+    play: Roll a VM back
+    check: one_snapshot
     help: Shuts the VM down, returns all its disks to the snapshot, and starts it again. A new snapshot keeps the present state.
     page: vms/snapshots
     about: vm
@@ -305,6 +312,7 @@ verbs:
   - name: move_to_trash
     title: Move a detached disk or unused image to the trash
     playbook: move_to_trash.yml
+    play: Move an unused image to the trash
     needs: vms
     help: It keeps its data and takes its space until you delete it there. One that a VM or a clone needs is refused.
     page: vms/trash
@@ -319,6 +327,7 @@ verbs:
   - name: restore_from_trash
     title: Restore an image from the trash
     playbook: restore_from_trash.yml
+    play: Restore an image from the trash
     needs: vms
     help: It returns to its pool under its name. No VM changes.
     page: vms/trash
@@ -333,6 +342,7 @@ verbs:
   - name: delete_from_trash
     title: Delete an image in the trash
     playbook: delete_from_trash.yml
+    play: Delete an image in the trash for good
     needs: vms
     help: Its data and its snapshots are gone for good.
     page: vms/trash

@@ -9,17 +9,17 @@
 - name: Cancel migrations
   hosts: "{{ query('cairn.hci.decided', '_asked.speaker') }}"
   gather_facts: false
-  vars:
-    cancel_names: "{{ vms | default([]) | cairn.hci.comma_separated }}"
   tasks:
     - name: Cancel the live migrations
-      cairn.hci.migration:
-        migrations: "{{ cancel_names | cairn.hci.named({'state': 'absent'}) }}"
+      cairn.hci.step:
+        run_verb:
+          verb: migrations:cancel_migration
+          answers: {vms: "{{ vms }}"}
+          nodes: "{{ groups['nodes'] }}"
+          storage_vms: []
       register: cancel_done
 
     - name: Show the VMs that were not migrating
       ansible.builtin.debug:
-        msg: "No migration is under way for {{ cancel_idle | join(', ') }}."
-      vars:
-        cancel_idle: "{{ cancel_done.migrations | rejectattr('changed') | map(attribute='name') }}"
-      when: cancel_idle | length > 0
+        msg: "{{ cancel_done.moved | first }}"
+      when: cancel_done.moved is defined

@@ -18,11 +18,15 @@
         checks: [power]
 
     - name: Change the power of the VMs
-      cairn.hci.vm_power:
-        vms: "{{ power_names | cairn.hci.named({'power': power | default('')}) }}"
-        nodes: "{{ groups['nodes'] }}"
-        storage_vms: "{{ groups['storage_vms'] | default([]) }}"
-        shutdown_timeout: "{{ power_names | cairn.hci.shutdown_timeout(hostvars) }}"
+      cairn.hci.step:
+        run_verb:
+          verb: power:power
+          answers:
+            vms: "{{ power_names }}"
+            power: "{{ power | default('') }}"
+            shutdown_timeout: "{{ power_names | cairn.hci.shutdown_timeout(hostvars) }}"
+          nodes: "{{ groups['nodes'] }}"
+          storage_vms: "{{ groups['storage_vms'] | default([]) }}"
       register: power_result
       ignore_unreachable: true
       failed_when: power_result is failed and 'quorum' not in power_result.problems | default([]) | map(attribute='code')
@@ -30,5 +34,5 @@
     - name: Ask the next node, unless this one has answered
       ansible.builtin.import_tasks: ../steps/next_node.yml
       vars:
-        next_node_answered: "{{ power_result.vms | default([]) | length > 0 }}"
+        next_node_answered: "{{ power_result.objects | default([]) | length > 0 }}"
         next_node_silence: Nothing was changed, because no node with a quorum answers; see playbooks/status.yml.

@@ -1,5 +1,6 @@
 ---
-# ansible-playbook playbooks/vm/remove_snapshot.yml -e vm=web1 -e snapshot=before-upgrade
+# ansible-playbook playbooks/vm/remove_snapshot.yml -e vm=... -e snapshot=...
+# Made by `make docs`; edit its entry in playbooks/vars/verbs.yml, or its function in plugins/module_utils/verbs/.
 - name: Get the state of the nodes
   ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
@@ -13,5 +14,11 @@
   gather_facts: false
   tasks:
     - name: Remove the snapshots
-      cairn.hci.vm_snapshot:
-        snapshots: "{{ snapshot | default('') | cairn.hci.comma_separated | cairn.hci.named({'vm': vm, 'state': 'absent'}) }}"
+      cairn.hci.step:
+        run_verb:
+          verb: snapshots:remove_snapshot
+          answers:
+            vm: "{{ vm | default('') }}"
+            snapshot: "{{ snapshot | default('') }}"
+          nodes: "{{ groups['nodes'] }}"
+          storage_vms: "{{ groups['storage_vms'] | default([]) }}"

@@ -1,7 +1,6 @@
 ---
-# ansible-playbook playbooks/vm/rollback.yml -e vm=web1 -e snapshot=before-upgrade
-#
-# If this is interrupted, the VM stays off. Run it again to finish.
+# ansible-playbook playbooks/vm/rollback.yml -e vm=... -e snapshot=...
+# Made by `make docs`; edit its entry in playbooks/vars/verbs.yml, or its function in plugins/module_utils/verbs/.
 - name: Get the state of the nodes
   ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
@@ -15,11 +14,12 @@
   gather_facts: false
   tasks:
     - name: Roll all disks back
-      cairn.hci.vm_snapshot:
-        vm: "{{ vm }}"
-        name: "{{ snapshot }}"
-        state: rolled_back
-        shutdown_timeout: "{{ [vm] | cairn.hci.shutdown_timeout(hostvars) }}"
-        nodes: "{{ groups['nodes'] }}"
-        by: "{{ awx_user_name | default(lookup('ansible.builtin.env', 'USER'), true) }}"
-        storage_vms: "{{ groups['storage_vms'] | default([]) }}"
+      cairn.hci.step:
+        run_verb:
+          verb: snapshots:rollback
+          answers:
+            vm: "{{ vm | default('') }}"
+            snapshot: "{{ snapshot | default('') }}"
+            shutdown_timeout: "{{ [vm] | cairn.hci.shutdown_timeout(hostvars) }}"
+          nodes: "{{ groups['nodes'] }}"
+          storage_vms: "{{ groups['storage_vms'] | default([]) }}"

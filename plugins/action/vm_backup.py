@@ -8,8 +8,9 @@ from __future__ import annotations
 import time
 
 from ansible.utils.display import Display
-from ansible_collections.cairn.hci.plugins.module_utils.backup.request import line_of, unfinished
+from ansible_collections.cairn.hci.plugins.module_utils.backup.request import line_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backups import WAIT_SECONDS, Following
 from ansible_collections.cairn.hci.plugins.plugin_utils.actions.polling import PollingAction
 
 LOOK = 2.0
@@ -26,21 +27,22 @@ class ActionModule(PollingAction):
         """Return the state of the backups. Fail with a sentence for each that has failed."""
         result: Object = super().run(tmp, task_vars)
         answer: Object = self._execute_module(task_vars=task_vars)
-        patience, start = float(self._task.args.get("wait", 86400)), time.monotonic()
+        if "backups" not in answer:
+            return result | answer
+        result |= answer | {"changed": True}
+        if not (patience := float(self._task.args.get("wait", WAIT_SECONDS))) or self._task.check_mode:
+            return result
+        following = Following(answer["backups"], patience)
         shown: dict[str, tuple[str, int]] = {}
-        while "backups" in answer and patience and not self._task.check_mode:
-            self.show(answer["backups"], shown)
-            if not (names := unfinished(answer["backups"])):
-                break
-            if time.monotonic() - start > patience:
-                late = f"The backups are not done after {patience:g} s, and continue; see 'journalctl -u cairn-backup'."
-                return result | answer | {"failed": True, "msg": late}
+        self.show(following.backups, shown)
+        while names := following.to_ask():
             time.sleep(LOOK)
-            before, answer = answer["backups"], self.look(task_vars, otherwise=answer, name=names, requested=True)
-            answer |= {"backups": before | answer["backups"]} if "backups" in answer else {}
-        failed = [line_of(name, one) for name, one in answer.get("backups", {}).items() if one["state"] == "failed"]
-        changed = {"changed": True} if "backups" in answer else {}
-        return result | answer | changed | ({"failed": True, "msg": "\n".join(failed)} if failed and patience else {})
+            answer = self.look(task_vars, otherwise={"backups": {}}, name=names, requested=True)
+            if "backups" not in answer:
+                return answer
+            following.backups |= answer["backups"]
+            self.show(following.backups, shown)
+        return result | {"backups": following.backups} | following.failure()
 
     @staticmethod
     def show(backups: Object, shown: dict[str, tuple[str, int]]) -> None:

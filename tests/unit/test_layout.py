@@ -38,6 +38,7 @@ LAYERS = (
     {"module_utils/backup", "module_utils/look"},
     {"module_utils/restore", "module_utils/usage", "module_utils/benchmark", "module_utils/schedule"},
     {"module_utils/selftest", "module_utils/transfer"},
+    {"module_utils/verbs"},
     # The programs of the nodes, and those that the manager runs there.
     {"module_utils/agent", "module_utils/command_line", "module_utils/watch"},
     {"module_utils/steps"},

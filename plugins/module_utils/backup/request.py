@@ -88,11 +88,6 @@ def state_of(record: Object, *, waiting: bool) -> Object:
     }
 
 
-def unfinished(backups: Object) -> list[str]:
-    """Return the VMs to ask about again. One whose backup has ended may have been removed since."""
-    return [name for name, one in backups.items() if one["state"] in ("waiting", "running")]
-
-
 def line_of(name: str, one: Object) -> str:
     """Return the state of a backup as a line for the user."""
     if one["state"] == "running":

@@ -8,13 +8,16 @@ Private to the collection. It runs on the nodes without Ansible.
 
 from __future__ import annotations
 
-from argparse import ArgumentParser, ArgumentTypeError, Namespace, RawDescriptionHelpFormatter
+from argparse import ArgumentParser, ArgumentTypeError, BooleanOptionalAction, Namespace, RawDescriptionHelpFormatter
 from collections.abc import Callable
+from functools import partial
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.command_line import nodes, show, vms
-from ansible_collections.cairn.hci.plugins.module_utils.command_line.common import Answer
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUTDOWN_TIMEOUT
+from ansible_collections.cairn.hci.plugins.module_utils.command_line import show, vms
+from ansible_collections.cairn.hci.plugins.module_utils.verbs import migrations, nodes
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.snapshots import SHUTDOWN_HELP
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.table import VERBS
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.verb import REQUIRED, Answer, Parameter, Verb, names_in
 
 ABOUT = """\
 Look at this cairn.hci cluster and operate it, as root on any node. This needs no manager.
@@ -37,7 +40,6 @@ POWERS = {
     "reset": ("reset", "Reset VMs. They lose what they have not written yet."),
 }
 STATES = ("running", "paused", "migrating", "starting", "stopping", "stopped", "failed", "unknown")
-WAIT_SECONDS = 3600
 # What would change the inventory, each with what to do there.
 EDITS = {
     ("vm", "add"): "add the VM to the group vms, and run site.yml",
@@ -94,7 +96,7 @@ def way_to(words: list[str]) -> str:
 
 def names(text: str) -> list[str]:
     """Return the names in a text with commas."""
-    if found := list(dict.fromkeys(filter(None, map(str.strip, text.split(","))))):
+    if found := names_in(text):
         return found
     raise ArgumentTypeError("give at least one name")
 
@@ -120,17 +122,23 @@ def command(parent: Any, name: str, work: Callable[[Namespace], Answer], text: s
     return own
 
 
-def with_timeout(own: ArgumentParser) -> ArgumentParser:
+def verb_command(parent: Any, name: str, verb: Verb[Any]) -> ArgumentParser:
+    """Add a command that does a verb. Its arguments must have the names of the verb's parameters."""
+    own = command(parent, name, partial(vms.run, verb), verb.function.__doc__ or "")
+    own.set_defaults(check=False)
+    return own
+
+
+def with_timeout(own: ArgumentParser, parameter: str) -> ArgumentParser:
     """Add the option of commands that wait for migrations."""
     text = "How long to wait while nothing is copied; by default an hour."
-    own.add_argument("--timeout", type=seconds, default=WAIT_SECONDS, metavar="SECONDS", help=text)
+    own.add_argument("--timeout", dest=parameter, type=seconds, metavar="SECONDS", help=text)
     return own
 
 
 def with_shutdown(own: ArgumentParser) -> None:
     """Add the option of commands that shut VMs down."""
-    text = f"For a VM that Pacemaker doesn't manage; by default {SHUTDOWN_TIMEOUT}."
-    own.add_argument("--shutdown-timeout", type=seconds, default=SHUTDOWN_TIMEOUT, metavar="SECONDS", help=text)
+    own.add_argument("--shutdown-timeout", type=seconds, metavar="SECONDS", help=SHUTDOWN_HELP)
 
 
 def add_vms(top: Any) -> None:
@@ -143,44 +151,50 @@ def add_vms(top: Any) -> None:
     for name, (power, text) in POWERS.items():
         own = command(parent, name, vms.power, text)
         own.add_argument("vms", nargs="+", metavar="VM")
-        own.set_defaults(power=power, shutdown_timeout=SHUTDOWN_TIMEOUT)
+        own.set_defaults(power=power)
         if name == "start":
             own.add_argument("--from-cd", action="store_true", help="From the first CD, this time only.")
         if name in ("start", "stop", "restart"):
             with_shutdown(own)
-    own = with_timeout(command(parent, "migrate", vms.migrate))
+    own = with_timeout(verb_command(parent, "migrate", migrations.migrate), "migrate_timeout")
     own.add_argument("vms", nargs="+", metavar="VM")
     own.add_argument("--to", metavar="NODE", help="The default is Pacemaker's choice.")
-    command(parent, "cancel-migration", vms.cancel_migration).add_argument("vms", nargs="+", metavar="VM")
+    verb_command(parent, "cancel-migration", migrations.cancel_migration).add_argument("vms", nargs="+", metavar="VM")
 
 
 def add_nodes(top: Any) -> None:
     """Add `cairn node`."""
     parent = group(top, "node", "Servers of the cluster: list, drain, undrain.")
     command(parent, "list", show.list_nodes)
-    own = with_timeout(command(parent, "drain", nodes.drain))
+    own = with_timeout(verb_command(parent, "drain", nodes.drain), "drain_timeout")
     own.add_argument("node", metavar="NODE")
     own.add_argument("--leave-vms", action="store_true", help="VMs that belong to this node alone may stay.")
-    with_timeout(command(parent, "undrain", nodes.undrain)).add_argument("node", metavar="NODE")
+    with_timeout(verb_command(parent, "undrain", nodes.undrain), "undrain_timeout").add_argument("node", metavar="NODE")
 
 
-def add_snapshots(top: Any) -> None:
-    """Add `cairn run`, with those of the manager's verbs that concern snapshots."""
-    parent = group(top, "run", "Snapshots: snapshots, snapshot, remove_snapshot, rollback.")
+def add_option(own: ArgumentParser, one: Parameter) -> None:
+    """Add the option for a parameter of a verb. Without it, the verb has the default."""
+    details: dict[str, Any] = {"dest": one.name, "help": one.help or None, "required": one.default is REQUIRED}
+    if one.kind is bool:
+        details["action"] = BooleanOptionalAction
+    elif one.name.endswith("timeout"):
+        details |= {"type": seconds, "metavar": "SECONDS"}
+    elif one.kind == list[str]:
+        details["type"] = names
+    own.add_argument(f"--{one.name.replace('_', '-')}", **details)
+
+
+def add_verbs(top: Any) -> None:
+    """Add `cairn run`, with the verbs that have no words of their own."""
+    verbs = [verb for verb in VERBS.values() if verb.below_run]
+    parent = group(top, "run", f"Other tasks: {', '.join(['snapshots', *(verb.name for verb in verbs)])}.")
     command(parent, "snapshots", vms.list_snapshots).add_argument("--vms", type=names, help="All by default.")
-    take = command(parent, "snapshot", vms.take_snapshot)
-    take.add_argument("--vms", type=names, required=True, help="Separate several names by commas.")
-    take.add_argument("--snapshot", metavar="NAME", help="The default is the present time.")
-    take.add_argument("--reason", help="For whoever finds the snapshot later.")
-    remove, back = command(parent, "remove_snapshot", vms.remove_snapshot), command(parent, "rollback", vms.roll_back)
-    for own, kind in ((remove, names), (back, str)):
-        own.add_argument("--vm", required=True)
-        own.add_argument("--snapshot", type=kind, required=True, metavar="NAME")
-    for own in (take, remove, back):
+    for verb in verbs:
+        own = verb_command(parent, verb.name, verb)
+        for parameter in verb.parameters():
+            add_option(own, parameter)
         own.add_argument("--yes", "-y", action="store_true", help="Don't ask.")
         own.add_argument("--check", action="store_true", help="Only predict what it would change.")
-        own.set_defaults(shutdown_timeout=SHUTDOWN_TIMEOUT)
-    with_shutdown(back)
 
 
 def build() -> ArgumentParser:
@@ -190,6 +204,6 @@ def build() -> ArgumentParser:
     command(top, "status", show.status)
     add_vms(top)
     add_nodes(top)
-    add_snapshots(top)
+    add_verbs(top)
     command(top, "tasks", show.list_tasks).add_argument("--vm", help="Only those of this VM.")
     return parser

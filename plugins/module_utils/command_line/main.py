@@ -17,9 +17,9 @@ from argparse import Namespace
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.command_line import grammar
-from ansible_collections.cairn.hci.plugins.module_utils.command_line.common import REFUSED, Answer
 from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
 from ansible_collections.cairn.hci.plugins.module_utils.resource import LISTENERS, WARNINGS, Refusal, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.verb import REFUSED, Answer
 
 # As those of the manager's command; argparse ends with 2.
 FAILED, DECLINED, UNREACHABLE, FORBIDDEN = 1, 3, 4, 5

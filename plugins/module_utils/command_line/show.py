@@ -20,11 +20,7 @@ from threading import Thread
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.command_line.ceph import ceph_health
-from ansible_collections.cairn.hci.plugins.module_utils.command_line.common import (
-    REFUSED,
-    Answer,
-    table,
-)
+from ansible_collections.cairn.hci.plugins.module_utils.command_line.common import table
 from ansible_collections.cairn.hci.plugins.module_utils.ha.state import ManagedVm, is_installed, missing_in, vms_in
 from ansible_collections.cairn.hci.plugins.module_utils.health import pacemaker as rules
 from ansible_collections.cairn.hci.plugins.module_utils.health.etcd import etcd_problems
@@ -49,6 +45,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 from ansible_collections.cairn.hci.plugins.module_utils.store import etcd_report
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph, open_store
 from ansible_collections.cairn.hci.plugins.module_utils.units import human, natural
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.verb import REFUSED, Answer
 
 # For one connection, and for all answers of one round.
 CONNECT_SECONDS = 5

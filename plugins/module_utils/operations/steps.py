@@ -50,7 +50,7 @@ def make_calls(steps: list[Object], check_mode: bool) -> Object:
             return found | {key: result[key] for key in ("failed", "msg", "problems") if key in result}
         found["changed"] |= result["changed"]
         if result["changed"] and "diff" in result:
-            found["diff"].append(result["diff"] | {"module": step["module"]})
+            found["diff"].append({"module": step["module"]} | result["diff"])
         if step["returns"]:
             found["objects"][step["module"]] = result[step["returns"]]
     return found

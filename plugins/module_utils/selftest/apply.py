@@ -8,10 +8,9 @@ Private to the collection.
 
 from __future__ import annotations
 
-from contextlib import closing
-
+from ansible_collections.cairn.hci.plugins.module_utils import applying
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import CONNECTION as LIBVIRT
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, converge
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION as STORAGE
 
 CONNECTION: Object = {name: option.get("default") for name, option in (STORAGE | LIBVIRT).items()}
@@ -19,5 +18,4 @@ CONNECTION: Object = {name: option.get("default") for name, option in (STORAGE |
 
 def apply(resource: type[Resource], items: list[Object], **params: object) -> list[Object]:
     """Do what a task with the resource's module does, and return its objects."""
-    with closing(resource(CONNECTION | params | {resource.plural: items})) as thing:
-        return list(converge(thing, items, check_mode=False)[resource.plural])
+    return applying.apply(resource, CONNECTION | params | {resource.plural: items}, items).objects

@@ -20,13 +20,14 @@ from typing import NamedTuple
 from xml.etree.ElementTree import Element, SubElement
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.ha.nodes import set_availability
 from ansible_collections.cairn.hci.plugins.module_utils.ha.state import failures_since, read_state
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, drain, moves, underway
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ALWAYS, STANDBY, merge, resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.node import ClusterNodes
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.agent import Agent, Records
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.apply import CONNECTION, apply
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.apply import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.bmc import fence_device, run_agent
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import Guests, Place
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.migration import (
@@ -60,10 +61,9 @@ OFF_SECONDS = 60
 FENCING_REMEDY = "See 'crm_mon -1', 'stonith_admin --history \"*\"' and docs/handbook/setup/fencing.md."
 
 
-def set_availability(guests: Guests, node: str, availability: str) -> Object:
-    """Do what drain.yml and undrain.yml do with the module cluster_node; return the node."""
-    wanted = {"name": node, "availability": availability, "attributes": None, "state": "present"}
-    return apply(ClusterNodes, [wanted], leave_domains=False, storage_vms=guests.plan["storage_vms"])[0]
+def options_of(guests: Guests) -> Object:
+    """Return what drain.yml passes to the module cluster_node."""
+    return CONNECTION | {"storage_vms": guests.plan["storage_vms"]}
 
 
 def change_cib(
@@ -113,7 +113,7 @@ def drain_node(guests: Guests, node: str) -> str:
     begin, vms = time.time(), read_state().vms
     change_cib(put=[moves.pull(OURS, guests.main, node, 0)])
     try:
-        set_availability(guests, node, "drained")
+        set_availability(options_of(guests), node, "drained")
     except ResourceError as error:
         if drain.availability(cli.query(), node) != "drained":
             change_cib(gone=[OURS])
@@ -143,7 +143,7 @@ def ban_others(node: str, guests: Sequence[str], end: datetime) -> Element:
 
 def refuse_harm(guests: Guests, node: str, ours: Sequence[str]) -> None:
     """Raise Fault unless, at this moment, only these guests would go down with the node."""
-    with closing(ClusterNodes(CONNECTION | {"storage_vms": guests.plan["storage_vms"]})) as nodes:
+    with closing(ClusterNodes(options_of(guests))) as nodes:
         vms = nodes.read(None)[node]["vms"]
         found = [f"{name} runs there" for name in (*vms, *nodes.domains(node)) if name not in ours]
         found += [f"{name} is offline" for name, state in nodes.shown.items() if not state.get("online")]
@@ -274,12 +274,12 @@ def undrain_node(guests: Guests, node: str) -> str:
         raise Fault("node_away", cause, f"Look at its console, switch it on, and run {by_hand}.")
     fault, begin = await_return(guests.finder.storage, node), time.time()
     change_cib(gone=[BAN])
-    set_availability(guests, node, "returning")
+    set_availability(options_of(guests), node, "returning")
     try:
         await_moves(begin)
     finally:
         set_away(node, away=False)
-        vms = set_availability(guests, node, "active")["vms"]
+        vms = set_availability(options_of(guests), node, "active").running
     if fault:
         raise fault
     back = sum(not name.startswith(guests.plan["run"]) for name in vms)

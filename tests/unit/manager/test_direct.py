@@ -179,7 +179,7 @@ def test_tasks_go_on_while_the_first_node_reboots(tmp_path, bring):
     assert site.apply(change).state == RunState.DONE
     assert site.asked()[-1][:2] == ["perform", "192.0.2.12"]
     assert site.wait(site.runs.start("snapshot", {"vms": "web1"}, OPS1).id).state == RunState.DONE
-    assert [one["vm"] for one in site.steps()["vm_snapshot"]["snapshots"]] == ["web1"]
+    assert site.steps()["run_verb"]["answers"]["vms"] == ["web1"]
 
 
 def test_tasks_of_one_vm_keep_their_order_and_say_what_they_wait_for(tmp_path, bring):

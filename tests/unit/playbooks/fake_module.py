@@ -158,8 +158,8 @@ class World:
     def vm_identity(self, **_options: Any) -> Object:
         return {"changed": True}
 
-    def vm_snapshot(self, **_options: Any) -> Object:
-        return {"changed": True}
+    def run_verb(self, answers: Object, **_options: Any) -> Object:
+        return self.state.get("trouble", {}).get(self.host) or {"changed": True, "objects": [answers]}
 
     def vm_snapshot_info(self, **_options: Any) -> Object:
         return {"vms": []}
@@ -191,10 +191,6 @@ class World:
 
     def bridge(self, **_options: Any) -> Object:
         return {"changed": True, "bridges": [{"interrupts": True}], "diff": {"after": {"lan": {}}}}
-
-    def vm_power(self, vms: list[Object], **_options: Any) -> Object:
-        trouble = self.state["trouble"].get(self.host)
-        return trouble or {"changed": True, "vms": vms}
 
 
 class ActionModule(ActionBase):

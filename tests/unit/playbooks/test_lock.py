@@ -50,7 +50,7 @@ def test_a_snapshot_beside_another_run_and_a_node_that_is_away(play: Play) -> No
     answers = ("-e", "vms=web1", "-e", "cluster_lock=true")
     done = play("playbooks/vm/snapshot.yml", nodes, {"holder": {"user": "alice"}, "silent": ["node1"]}, *answers)
     assert done.status == 0, done.text
-    assert done.calls[-1][:2] == ["vm_snapshot", "node2"]
+    assert done.calls[-1][:2] == ["run_verb", "node2"]
 
 
 def test_a_second_run_changes_nothing(play: Play) -> None:

@@ -28,11 +28,18 @@ def test_one_node_that_can_speak_for_the_cluster(
     play: Play, trouble: dict[str, object], asked: list[str], text: str
 ) -> None:
     done = play("playbooks/vm/power.yml", NODES, {"trouble": trouble}, *STOP)
-    assert [call[1] for call in done.calls if call[0] == "vm_power"] == asked
+    assert [call[1] for call in done.calls if call[0] == "run_verb"] == asked
     assert text in done.words
     assert (done.status == 0) == (text == "changed")
-    wanted = [{"name": name, "power": "stopped"} for name in ("web1", "web2")]
-    assert done.calls[-1][2]["vms"] == wanted
+    assert done.calls[-1][2]["answers"] == {"vms": ["web1", "web2"], "power": "stopped", "shutdown_timeout": 120}
+
+
+@pytest.mark.parametrize("said", [[], ["No migration is under way for web1."]])
+def test_a_cancel_names_the_vms_that_were_not_migrating(play: Play, said: list[str]) -> None:
+    world = {"trouble": {"node1": {"moved": said}}} if said else {}
+    done = play("playbooks/vm/cancel_migration.yml", NODES, world, "-e", "vms=web1")
+    assert (done.status, "No migration is under way for web1." in done.words) == (0, bool(said)), done.text
+    assert done.calls[-1][2]["answers"] == {"vms": "web1"}
 
 
 def test_the_cluster_is_not_stopped_under_a_node_that_runs(play: Play) -> None:

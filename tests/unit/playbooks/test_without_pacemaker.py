@@ -15,4 +15,4 @@ def test_a_snapshot(play: Play, enabled: bool, taken: bool) -> None:
     nodes = {"nodes": {"hosts": {"node1": None}, "vars": {"ha_enabled": enabled}}}
     done = play("playbooks/vm/snapshot.yml", nodes, {"pacemaker": False}, *SNAPSHOT)
     assert (done.status == 0) == taken
-    assert [call[0] for call in done.calls] == ["node_info", "vm_snapshot"][: 1 + taken]
+    assert [call[0] for call in done.calls] == ["node_info", "run_verb"][: 1 + taken]

@@ -7,6 +7,7 @@ from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.table import VERBS
 from pydantic import BaseModel
 
 from cairn.server.inventory.outline import Excerpt
@@ -16,9 +17,8 @@ from cairn.server.settings import Settings
 if TYPE_CHECKING:
     from cairn.server.inventory import Declared
 
-# The verbs that are calls; see `verbs.py`. Those of the trash come with the state of their image.
-TRASH = {"move_to_trash": "trashed", "restore_from_trash": "restored", "delete_from_trash": "absent"}
-CALLS = {"backup", "cancel_migration", "migrate", "power", "remove_snapshot", "rollback", "snapshot", *TRASH}
+# The verbs that are calls; see `verbs.py`.
+CALLS = {"backup", *VERBS}
 # The variables on which no rule, port or address of a network depends, and no certificate or PCI device.
 SELF_CONTAINED = {
     *("vm_memory", "vm_memory_max", "vm_vcpus", "vm_vcpus_max", "vm_flavour", "vm_disks", "vm_cdroms", "vm_cpu_model"),

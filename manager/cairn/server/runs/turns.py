@@ -10,18 +10,16 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation, blocks
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.table import VERBS
 
 # What a verb does to the VMs that it names. Any other verb takes its claims on the nodes when it needs them.
 OPERATIONS = {
     "backup": Operation.BACKUP,
     "clone": Operation.CLONE,
     "export": Operation.EXPORT,
-    "migrate": Operation.MIGRATE,
-    "remove_snapshot": Operation.SNAPSHOT,
     "rename": Operation.RENAME,
     "restore_over": Operation.RESTORE,
-    "rollback": Operation.ROLLBACK,
-    "snapshot": Operation.SNAPSHOT,
+    **{name: verb.operation for name, verb in VERBS.items() if verb.operation},
 }
 POWERS = {"stopped": Operation.STOP, "powered_off": Operation.POWER_OFF}
 SWITCHES = {Operation.START, *POWERS.values()}

@@ -158,7 +158,8 @@ class Nodes:
             for path in () if check else (f"{one['pool']}/{one['name']}" for one in params["images"]):
                 self.images[path] = self.trash.pop(path)
             return {"changed": True, "diff": {}}
-        wanted = params["vms"] if module == "vm_power" else []
+        answers = params["answers"] if params.get("verb") == "power:power" else {"vms": []}
+        wanted = [{"name": vm, "power": answers["power"]} for vm in answers["vms"]]
         turned = [vm for vm in wanted if self.vms.get(vm["name"], vm)["power"] != vm["power"]]
         for vm in turned:
             self.vms[vm["name"]]["power"] = vm["power"]

@@ -14,17 +14,16 @@ from threading import Event
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils import resource
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.command_line import common, grammar, main, nodes, show, vms
-from ansible_collections.cairn.hci.plugins.module_utils.command_line.ceph import down_osds
+from ansible_collections.cairn.hci.plugins.module_utils import applying, resource
+from ansible_collections.cairn.hci.plugins.module_utils.command_line import grammar, main, show, vms
 from ansible_collections.cairn.hci.plugins.module_utils.ha import migration
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import CONNECTION as LIBVIRT
 from ansible_collections.cairn.hci.plugins.module_utils.node import lock, members
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claims
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import FINDER
+from ansible_collections.cairn.hci.plugins.module_utils.verbs import nodes
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.ceph import down_osds
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.verb import Answer
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import programs
 
 from tests.unit.programs import ROOT
@@ -60,8 +59,8 @@ def cairn(living, monkeypatch, tmp_path, capsys):
     monkeypatch.setattr(show, "open_store", claims.open_store)
     monkeypatch.setattr(lock, "is_lockable", lambda: True)
     monkeypatch.setattr(nodes, "is_admin", lambda: True)
-    monkeypatch.setattr(nodes, "set_noout", lambda *flag: run.noout.append(flag))
-    monkeypatch.setattr(nodes, "await_osds", lambda _node: None)
+    monkeypatch.setattr(nodes, "set_noout", lambda _context, *flag: run.noout.append(flag))
+    monkeypatch.setattr(nodes, "await_osds", lambda _context, _node: None)
     for state in living.nodes.values():
         state["unclean"] = "false"
     return run
@@ -207,9 +206,10 @@ def asked(monkeypatch):
     def converge(thing, items, check_mode):
         found.append((thing.params, items, check_mode))
         ends = {"powered_off": "stopped", "restarted": "running", "from_cd": "running"}
-        return {thing.plural: [one | {"changed": True, "power": ends.get(one.get("power"))} for one in items]}
+        objects = [one | {"changed": True, "power": ends.get(one.get("power"))} for one in items]
+        return {"changed": True, "diff": {}, thing.plural: objects}
 
-    monkeypatch.setattr(common, "converge", converge)
+    monkeypatch.setattr(applying, "converge", converge)
     return found
 
 
@@ -227,9 +227,8 @@ def test_a_resource_gets_what_its_module_would_pass(cairn, asked, line, module, 
     own = import_module(f"ansible_collections.cairn.hci.plugins.modules.{module}")
     assert cairn(line)[0] == 0
     [(params, [given], check_mode)] = asked
-    assert {name for name, spec in (CONNECTION | LIBVIRT | FINDER | own.COMMON).items() if "default" in spec} <= set(
-        params
-    )
+    defaults = {name for name, spec in own.ENTRY.options.items() if "default" in spec}
+    assert defaults - own.OPTIONS.keys() <= params.keys()
     assert (given.keys(), given | item, check_mode) == (own.OPTIONS.keys(), given, "--check" in line)
     assert params["storage_vms"] == ["store3"]
 
@@ -249,7 +248,7 @@ def test_a_rollback_needs_consent(cairn, asked, monkeypatch, typed, status):
 def test_the_console_is_opened_where_the_vm_runs(cairn, living, monkeypatch):
     started, living.at["a"] = [], "node3"
     monkeypatch.setattr(sys, "stdin", SimpleNamespace(isatty=lambda: True))
-    monkeypatch.setattr(vms.os, "execv", lambda _path, words: started.append(words) or common.Answer(None, []))
+    monkeypatch.setattr(vms.os, "execv", lambda _path, words: started.append(words) or Answer(None, []))
     cairn("vm console a")
     assert (started[0][2], started[0][-1]) == ("qemu+tls://node3/system", "a")
     assert cairn("vm console pinned")[::2] == (3, "pinned is stopped, so it has no console.\n")

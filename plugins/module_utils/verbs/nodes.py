@@ -1,7 +1,9 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The commands that drain a node and return it to service, with the steps of drain.yml and undrain.yml.
+"""Drain a node, and return it to service.
+
+drain.yml and undrain.yml take the same steps as tasks, because they work on several nodes, and show the progress.
 
 Private to the collection. It runs on the nodes without Ansible.
 """
@@ -9,30 +11,27 @@ Private to the collection. It runs on the nodes without Ansible.
 from __future__ import annotations
 
 import os
-from argparse import Namespace
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import run
-from ansible_collections.cairn.hci.plugins.module_utils.command_line.ceph import await_osds, set_noout
-from ansible_collections.cairn.hci.plugins.module_utils.command_line.common import (
-    REFUSED,
-    TIMEOUT_SECONDS,
-    Answer,
-    apply,
-    options,
-    user_name,
-)
-from ansible_collections.cairn.hci.plugins.module_utils.command_line.show import domains_of
 from ansible_collections.cairn.hci.plugins.module_utils.ha.migration import Waiter
+from ansible_collections.cairn.hci.plugins.module_utils.ha.nodes import await_quorum, set_availability, storage_blockers
+from ansible_collections.cairn.hci.plugins.module_utils.ha.state import is_installed
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import (
+    binding,
+    connect,
+    explained,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.node import lock
 from ansible_collections.cairn.hci.plugins.module_utils.node.members import members
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.node import ClusterNodes
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, tell, warn
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, tell, warn
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph, is_admin
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.ceph import await_osds, set_noout
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.migrations import WAIT_SECONDS
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.verb import REFUSED, Answer, Context, verb
 
 STORAGE_UNIT = "cairn-storage-vm.service"
 # For the start or the stop of a storage VM.
@@ -47,76 +46,78 @@ def storage_vm_of(node: str) -> str:
 
 
 @contextmanager
-def locked(verb: str, node: str) -> Iterator[None]:
+def locked(context: Context, name: str, node: str) -> Iterator[None]:
     """Keep playbooks away with this node's lock, and this command on other nodes with a claim."""
-    here, playbook = os.uname().nodename, f"playbooks/{verb}.yml -e node={node}"
-    if not os.path.exists(cli.SETTINGS):
+    here, playbook = os.uname().nodename, f"playbooks/{name}.yml -e node={node}"
+    if not is_installed():
         text = "Nothing was changed, because this needs Pacemaker. Without it, shut the node's VMs down yourself."
         raise ResourceError(text, code=REFUSED)
     if not (is_admin() and lock.is_lockable()):
-        others = ", ".join(name for name in members().monitors if name != here) or "a full member"
+        others = ", ".join(one for one in members().monitors if one != here) or "a full member"
         text = f"Nothing was changed: {here} can't lock the cluster or set Ceph's flags. Run this on {others}"
         raise ResourceError(f"{text}, or run {playbook}.", code=REFUSED)
     if storage_vm_of(node) and node != here:
         text = f"Nothing was changed: only {node} can stop and start its storage VM. Run this there, or run {playbook}."
         raise ResourceError(text, code=REFUSED)
-    with lock.held_here(f"cairn node {verb} {node}", user_name()) as other:
+    with lock.held_here(f"cairn node {name} {node}", context.by) as other:
         if other:
             who = f"{other['playbook']}, started by {other['user']} on {other['host']} (process {other['process']})"
             raise ResourceError(f"Another run is changing this cluster: {who}. Wait until it has ended.", code="locked")
-        cli.wait_ready(TIMEOUT_SECONDS)
-        with claim({CLUSTER: Operation.CHANGE}, by=user_name(), seconds=0):
+        await_quorum(context.timeout)
+        with claim({CLUSTER: Operation.CHANGE}, by=context.by, seconds=0):
             yield
 
 
-def make(node: str, availability: str, *, leave_vms: bool = False) -> Object:
-    """Change the availability of a node. The release of the lock cancels the migrations."""
-    item = {"name": node, "availability": availability, "attributes": None, "state": "present"}
-    return apply(ClusterNodes, [item], cancel_on_exit=True, leave_domains=leave_vms)[0]
+def runs_here(vm: str) -> bool:
+    """Whether this node's libvirt runs a VM."""
+    with closing(connect("qemu:///system")) as connection, explained(f"domain {vm}"):
+        return vm in {one.name() for one in connection.listAllDomains(binding().VIR_CONNECT_LIST_DOMAINS_ACTIVE)}
 
 
-def stop_storage_vm(node: str, vm: str) -> None:
+def stop_storage_vm(context: Context, node: str, vm: str) -> None:
     """Stop this node's storage VM. Draining takes long, so Ceph is asked once more."""
-    if not any(one["name"] == vm and one["state"] != "stopped" for one in domains_of(node)):
+    if not runs_here(vm):
         return
-    if blockers := list(ClusterNodes(options()).storage_blockers({node})):
+    if blockers := storage_blockers(context.options(), node):
         raise ResourceError(f"{node} is drained, but {vm} was not stopped. {' '.join(blockers)}")
     tell(f"Stopping {vm}.")
     run("systemctl", "stop", STORAGE_UNIT, seconds=STORAGE_VM_SECONDS)
     # systemd considers a failed unit stopped, although the storage VM may still run.
-    if any(one["name"] == vm and one["state"] != "stopped" for one in domains_of(node)):
+    if runs_here(vm):
         raise ResourceError(f"{node} is drained, but {vm} still runs; see 'journalctl -u {STORAGE_UNIT}'.")
 
 
-def drain(given: Namespace) -> Answer:
+@verb("Drain the node")
+def drain(context: Context, node: str, leave_vms: bool = False, drain_timeout: int = WAIT_SECONDS) -> Answer:
     """Move all VMs away from a node, for maintenance. Ctrl-C cancels that."""
-    node = given.node
-    with locked("drain", node):
+    with locked(context, "drain", node):
         waiter = Waiter(nodes=[node], empty=[node])
-        make(node, "drained", leave_vms=given.leave_vms)
-        if problems := waiter.wait(given.timeout):
+        # The release of the lock cancels the migrations.
+        set_availability(context.options(cancel_on_exit=True), node, "drained", leave_vms=leave_vms)
+        if problems := waiter.wait(drain_timeout):
             return Answer({"name": node, "moved": waiter.lines}, [], problems)
         if has_ceph():
-            set_noout(node, "present")
+            set_noout(context, node, "present")
         if vm := storage_vm_of(node):
-            stop_storage_vm(node, vm)
+            stop_storage_vm(context, node, vm)
     return Answer({"name": node, "state": "drained", "moved": waiter.lines}, [f"{node}: drained"])
 
 
-def undrain(given: Namespace) -> Answer:
+@verb("Return the node to service")
+def undrain(context: Context, node: str, undrain_timeout: int = WAIT_SECONDS) -> Answer:
     """Return a node to service, and its VMs to the node. Ctrl-C cancels that."""
-    node = given.node
-    with locked("undrain", node):
+    options = context.options(cancel_on_exit=True)
+    with locked(context, "undrain", node):
         if vm := storage_vm_of(node):
             tell(f"Starting {vm}.")
             run("systemctl", "start", STORAGE_UNIT, seconds=STORAGE_VM_SECONDS)
         waiter = Waiter(nodes=[node])
-        own = make(node, "returning")["returning_vms"]
-        if problems := waiter.wait(given.timeout):
+        own = set_availability(options, node, "returning").returning
+        if problems := waiter.wait(undrain_timeout):
             return Answer({"name": node, "moved": waiter.lines}, [], problems)
         if has_ceph():
-            await_osds(node)
-            set_noout(node, "absent")
-        if away := sorted(set(own) - set(make(node, "active")["vms"])):
+            await_osds(context, node)
+            set_noout(context, node, "absent")
+        if away := sorted(set(own) - set(set_availability(options, node, "active").running)):
             warn(f"Not moved back, because they are off, or of free capacity or rules: {', '.join(away)}.")
     return Answer({"name": node, "state": "online", "moved": waiter.lines}, [f"{node}: in service"])
