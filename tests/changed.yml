@@ -361,7 +361,8 @@ first:
     run: ["test-night:night"]
     paths:
       - playbooks/{balance,wake,steps/wake}.yml
-      - plugins/*/{balance*,schedule,steps/awake_node.py,ha/schedule.py,pacemaker/balance.py,pacemaker/sleep.py}
+      - plugins/*/{balance*,schedule,steps/awake_node.py,ha/schedule.py,pacemaker/balance.py,pacemaker/capacity.py,pacemaker/sleep.py}
+      - plugins/module_utils/capacity
       - roles/ha/*/*schedule*
   - {what: the UPS, run: ["test-field:power"], paths: ["plugins/*/{agent/power,ha/ups}.py", "roles/ha/*/ups*"]}
   - what: fencing and the guard

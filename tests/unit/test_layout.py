@@ -18,7 +18,8 @@ PACKAGE = "ansible_collections.cairn.hci.plugins."
 # from the lines above its own.
 LAYERS = (
     {"module_utils"},
-    {"module_utils/balance", "module_utils/support"},
+    {"module_utils/capacity", "module_utils/support"},
+    {"module_utils/balance"},
     {"module_utils/network", "module_utils/disk", "module_utils/image", "module_utils/ovn"},
     {"module_utils/node", "module_utils/pools", "module_utils/tiny", "module_utils/vsphere"},
     {"module_utils/ceph", "module_utils/discovery", "module_utils/installer"},

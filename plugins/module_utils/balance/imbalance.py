@@ -8,20 +8,19 @@ Private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from math import sqrt
 
-from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import VmGroup
-from ansible_collections.cairn.hci.plugins.module_utils.balance.rooms import NodeSize
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import NodeSize, VmGroup
 
 
 class Usage:
     """The percentage of one thing, such as memory, that is in use in each place: a node or a failure domain."""
 
-    def __init__(self, places: dict[str, str], sizes: dict[str, int]) -> None:
+    def __init__(self, places: dict[str, str], sizes: Mapping[str, float]) -> None:
         """`places` has the place of each node, and `sizes` what each node has. Nothing is in use yet."""
         self.places = places
-        totals = dict.fromkeys(places.values(), 0)
+        totals = dict.fromkeys(places.values(), 0.0)
         for node, size in sizes.items():
             totals[places[node]] += size
         self.percent_of_one = {place: 100 / total if total else 0.0 for place, total in totals.items()}
@@ -130,7 +129,7 @@ class Imbalance:
         """Return what no migration between two nodes can beat, if no VMs exceed `largest` in anything."""
         return self.value - sum(part.lowest(source, target, amount) for part, amount in self._amounts(largest))
 
-    def gains(self, source: str, target: str, sizes: list[tuple[int, int, float, int]]) -> list[float]:
+    def gains(self, source: str, target: str, sizes: list[tuple[float, float, float, int]]) -> list[float]:
         """Return the gain per migration for groups of VMs, each given as memory, vcpus, load and number of VMs.
 
         The planner spends most of its time here, so there is no loop over the parts.

@@ -22,10 +22,10 @@ from dataclasses import dataclass
 from math import exp, inf, sqrt
 from typing import Any, NamedTuple
 
-from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import VmGroup
 from ansible_collections.cairn.hci.plugins.module_utils.balance.imbalance import Imbalance, Usage
 from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import NOTICEABLE, TOLERANCE
-from ansible_collections.cairn.hci.plugins.module_utils.balance.rooms import NodeSize
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import NodeSize, VmGroup
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.rooms import Rooms
 
 # What it counts that the nodes keep more memory free than they would if each had its second copies spread evenly.
 UNEVEN_PARTNERS = 0.25
@@ -121,8 +121,8 @@ class PairImbalance(Imbalance):
                 for name, space in own.items():
                     self.pools[pool].add(name, space.size - space.free)
         # The memory and the vcpus that each node would take over from each other one.
-        self.takes = {name: (Counter[str](), Counter[str]()) for name in self.nodes}
-        self.most_vcpus = dict.fromkeys(self.nodes, 0)
+        self.takes = {name: (Counter[str](), defaultdict[str, float](int)) for name in self.nodes}
+        self.most_vcpus = dict.fromkeys(self.nodes, 0.0)
         for one in paired:
             self._take_over(one.group, one.pair, 1)
         shared = sum(one.group.memory for one in paired if one.second in self.nodes) / max(len(nodes) - 1, 1)
@@ -188,26 +188,15 @@ class PairPlanner:
         self.imbalance = PairImbalance(nodes, groups, paired, spaces)
         self.pairs = [one.pair for one in paired]
         self.migrations = self.copies = 0
-        self.memory = {node.name: node.memory for node in nodes}
-        self.vcpus = {node.name: node.vcpus for node in nodes}
+        self.rooms = Rooms(nodes, groups)
         self.free = defaultdict[str, Counter[str]](Counter)
         for pool, by_node in spaces.items():
             self.free[pool].update({name: space.free for name, space in by_node.items()})
-        self.taken: Counter[tuple[str, str]] = Counter()
-        for group in groups:
-            self.run(group, group.node, 1)
-
-    def run(self, group: VmGroup, node: str, sign: int) -> None:
-        """Take what running VMs need of a node, or return it."""
-        self.memory[node] -= sign * group.memory
-        self.vcpus[node] -= sign * group.vcpus
-        for label in group.apart:
-            self.taken[label.place(self.nodes[node])] += sign
 
     def book(self, one: PairedGroup, pair: Pair, sign: int) -> None:
         """Take the room that VMs need to get to a pair, or return it."""
         for node in one.way(pair):
-            self.run(one.group, node, sign)
+            (self.rooms.take if sign > 0 else self.rooms.give_back)(one.group, node)
             self.migrations += sign * len(one.group.names)
         for node in pair:
             if node not in one.pair:
@@ -233,9 +222,7 @@ class PairPlanner:
 
     def holds(self, group: VmGroup, node: str) -> bool:
         """Whether a node has the room that VMs have taken there, and no other VM that they must run apart from."""
-        there, home = self.nodes[node], self.nodes[group.node]
-        places = (label.place(there) for label in group.apart if label.place(there) != label.place(home))
-        return min(self.memory[node], self.vcpus[node]) >= 0 and all(self.taken[place] < 2 for place in places)
+        return min(self.rooms.memory[node], self.rooms.vcpus[node]) >= 0 and self.rooms.rivals(group, node) < 2
 
     def partners(self, one: PairedGroup, kept: str) -> list[str]:
         """Return the nodes that could get a copy. If the two are in different failure domains, they stay so."""

@@ -10,12 +10,13 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from math import inf
 from typing import NamedTuple
 
-from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import Failover, VmGroup, failures
-from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import EFFORT, Planner
-from ansible_collections.cairn.hci.plugins.module_utils.balance.rooms import NodeSize
+from ansible_collections.cairn.hci.plugins.module_utils.balance.imbalance import Imbalance
+from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import EFFORT
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.failover import Failover, failures
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import NodeSize, VmGroup
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.rooms import Rooms
 
 
 class ChosenNode(NamedTuple):
@@ -31,21 +32,20 @@ class Placer:
     def __init__(self, nodes: Sequence[NodeSize], groups: Sequence[VmGroup], checks: int) -> None:
         """Failovers are slow to check, so that is done for no more than `checks` choices."""
         self.nodes, self.groups, self.checks = nodes, list(groups), checks
-        self.planner = Planner(nodes, groups, 0, inf)
+        self.rooms, self.imbalance = Rooms(nodes, groups), Imbalance(nodes, groups)
         self.losses = failures(nodes, groups)
 
     def stranded(self, *more: VmGroup) -> int:
         """Return the number of VMs without room, summed over all failures."""
-        groups = [*self.groups, *more]
-        return sum(map(Failover(self.nodes, groups, [one.node for one in groups]).stranded, self.losses))
+        return sum(map(Failover(self.nodes, [*self.groups, *more]).stranded, self.losses))
 
-    def obstacle(self, group: VmGroup, node: NodeSize) -> str | None:
+    def obstacle(self, group: VmGroup, node: str) -> str | None:
         """Return what keeps VMs off a node."""
-        if not group.runs_on(node.name):
+        if not group.runs_on(node):
             return "vm_nodes, vm_together or its networks"
-        if group.memory > self.planner.memory[node.name] or group.vcpus > self.planner.vcpus[node.name]:
+        if not self.rooms.holds(group, node):
             return "a lack of room"
-        return "vm_apart" if any(self.planner.taken[label.place(node)] for label in group.apart) else None
+        return "vm_apart" if self.rooms.rivals(group, node) else None
 
     def safest(self, group: VmGroup, ranked: list[str]) -> str:
         """Return the first of these nodes where the VMs take no room that a failover needs, or else the least."""
@@ -59,9 +59,9 @@ class Placer:
 
     def add(self, group: VmGroup, preferred: Mapping[str, int]) -> ChosenNode | None:
         """Choose a node, and take room there; None if no node keeps all rules."""
-        imbalance = self.planner.imbalance
+        imbalance = self.imbalance
         values = {node.name: round(imbalance.adding(group, node.name), 4) for node in self.nodes}
-        obstacles = {node.name: self.obstacle(group, node) for node in self.nodes}
+        obstacles = {node.name: self.obstacle(group, node.name) for node in self.nodes}
         ranked = sorted(values, key=values.__getitem__)
         able = [node for node in ranked if not obstacles[node]]
         if not able:
@@ -69,7 +69,7 @@ class Placer:
         rank = max(preferred.get(node, 0) for node in able)
         node = self.safest(group, [node for node in able if preferred.get(node, 0) == rank])
         self.groups.append(replace(group, node=node))
-        self.planner.reserve(group, node, 1)
+        self.rooms.take(group, node)
         imbalance.add(group, node)
         why = "the first in vm_prefer that can take it" if rank else "which keeps the cluster most even"
         if not rank and values[node] > values[ranked[0]]:

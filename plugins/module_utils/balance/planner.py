@@ -16,14 +16,14 @@ Private to the collection.
 from __future__ import annotations
 
 import random
-from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice, product
 from math import inf
 
-from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import Failover, VmGroup, failures
 from ansible_collections.cairn.hci.plugins.module_utils.balance.imbalance import Imbalance
-from ansible_collections.cairn.hci.plugins.module_utils.balance.rooms import NodeSize
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.failover import Failover, failures
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import NOWHERE, NodeSize, VmGroup
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.rooms import Rooms
 
 # The default imbalance that is left alone, in percentage points.
 TOLERANCE = 5.0
@@ -40,7 +40,7 @@ NOTICEABLE = 1e-5
 def largest(groups: Sequence[VmGroup]) -> VmGroup:
     """Return an imaginary VM with the most memory, vcpus and load of any of these."""
     memory, vcpus, load = map(max, zip(*((group.memory, group.vcpus, group.load) for group in groups), strict=True))
-    return VmGroup((), "", memory, vcpus, load)
+    return VmGroup((), NOWHERE, memory, vcpus, load)
 
 
 class Planner:
@@ -55,14 +55,12 @@ class Planner:
         self.imbalance = Imbalance(nodes, groups)
         self.moves: dict[int, str] = {}
         self.barred: int | None = None
-        self.sizes = [(group.memory, group.vcpus, group.load, len(group.names)) for group in groups]
+        # Python computes faster with floats alone.
+        self.sizes = [(float(group.memory), float(group.vcpus), group.load, len(group.names)) for group in groups]
         self.average = [sum(size[part] for size in self.sizes) / count for part in range(3)]
         self.movable: dict[str, list[int]] = {name: [] for name in self.nodes}
-        self.memory = {node.name: node.memory for node in nodes}
-        self.vcpus = {node.name: node.vcpus for node in nodes}
-        self.taken: Counter[tuple[str, str]] = Counter()
+        self.rooms = Rooms(nodes, groups)
         for number, group in enumerate(groups):
-            self.reserve(group, group.node, 1)
             self.movable[group.node].append(number)
         self.largest = {node: largest([groups[number] for number in own]) for node, own in self.movable.items() if own}
         # On each node, VMs with this much memory or more would take room that a failover needs.
@@ -76,7 +74,7 @@ class Planner:
     def failover(self) -> Failover:
         """Return the cluster after the migrations."""
         at = [self.moves.get(number, group.node) for number, group in enumerate(self.groups)]
-        return Failover(list(self.nodes.values()), self.groups, at)
+        return Failover(self.nodes.values(), self.groups, at)
 
     def is_safe(self) -> bool:
         """Whether no failure would leave more VMs without room than before."""
@@ -88,30 +86,20 @@ class Planner:
                 return False
         return True
 
-    def reserve(self, group: VmGroup, node: str, sign: int) -> None:
-        """Take room on a node, or return it."""
-        self.memory[node] -= sign * group.memory
-        self.vcpus[node] -= sign * group.vcpus
-        for label in group.apart:
-            self.taken[label.place(self.nodes[node])] += sign
-
     def allows(self, group: VmGroup, target: str) -> bool:
         """Whether VMs may move to a node."""
-        if group.memory > self.memory[target] or group.vcpus > self.vcpus[target]:
-            return False
-        if self.migrations + len(group.names) > self.most:
+        if not self.rooms.holds(group, target) or self.migrations + len(group.names) > self.most:
             return False
         if group.memory >= self.too_large[target] or target in group.avoid or not group.runs_on(target):
             return False
-        places = ((label.place(self.nodes[target]), label.place(self.nodes[group.node])) for label in group.apart)
-        return not any(self.taken[then] for then, now in places if then != now)
+        return not (group.apart and self.rooms.rivals(group, target))
 
     def add(self, number: int, target: str) -> None:
         """Add a migration."""
         group = self.groups[number]
         self.moves[number] = target
         self.movable[group.node].remove(number)
-        self.reserve(group, target, 1)
+        self.rooms.take(group, target)
         self.imbalance.move(group, group.node, target)
         self.migrations += len(group.names)
 
@@ -119,7 +107,7 @@ class Planner:
         """Remove a migration, and return its target."""
         group, target = self.groups[number], self.moves.pop(number)
         self.movable[group.node].append(number)
-        self.reserve(group, target, -1)
+        self.rooms.give_back(group, target)
         self.imbalance.move(group, target, group.node)
         self.migrations -= len(group.names)
         return target

@@ -14,7 +14,9 @@ from collections.abc import Mapping, Set
 from functools import cached_property
 from xml.etree.ElementTree import Element
 
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import Size, fits, total
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, cli, moves, sleep
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.capacity import Capacity
 
 
 class View:
@@ -35,7 +37,7 @@ class View:
             for name, to in self.requests.items()
             if (home := self.places.get(name)) and to not in self.vms[name]["nodes"]
         }
-        self._room: dict[str, dict[str, int]] = {}
+        self.capacity = Capacity(cib, self.vms)
 
     @cached_property
     def idle(self) -> bool:
@@ -45,16 +47,6 @@ class View:
     def owner(self, name: str) -> str:
         """Return the owner of a VM's request; empty if it has none."""
         return self.owners.get(name, "")
-
-    def room(self, node: str) -> dict[str, int]:
-        """Return the free capacity of a node."""
-        if node not in self._room:
-            self._room[node] = moves.room(self.cib, node, self.vms)
-        return self._room[node]
-
-    def size(self, name: str) -> dict[str, int]:
-        """Return what a VM takes of a node."""
-        return moves.size(moves.resource_of(self.cib, name))
 
     def should_stop(self, name: str) -> bool:
         """Whether a VM is being stopped or removed, so that nobody needs its migration."""
@@ -83,7 +75,7 @@ class View:
         """Whether other VMs have taken the room on a VM's target."""
         # Pacemaker counts a held VM on its target, but gives the room of other targets to the VMs of a lost node.
         makes_room = any(home == to for home, _to in self.open.values())
-        return name not in self.held and not makes_room and not moves.fits(self.size(name), self.room(to))
+        return name not in self.held and not makes_room and not fits(self.capacity.size(name), self.capacity.free(to))
 
     def stranded(self, node: str) -> dict[str, str]:
         """Return the VMs that the standby of a draining node would shut down, each with why it can't leave."""
@@ -92,7 +84,8 @@ class View:
             return {}
         after = moves.vms(cli.resources(cli.simulate(cib_migrations.binding_for_simulation(self.cib))))
         taking = [name for name, state in self.nodes.items() if moves.takes_vms(state)]
-        return {vm: moves.why_not(self.cib, after, vm, taking) for vm in here if not moves.running_on(after[vm])}
+        then = Capacity(self.cib, after)
+        return {vm: then.why_not(vm, taking) for vm in here if not moves.running_on(after[vm])}
 
     def turns(self, copying: Set[str], postponed: Mapping[str, float]) -> list[str]:
         """Return the VMs whose copy may begin beside those that are `copying`, on all nodes.
@@ -100,18 +93,19 @@ class View:
         Those that were `postponed` come last, in the order of these times.
         """
         limit, busy = int(sleep.cluster_property(self.cib, "migration-limit", "-1")), Counter[str]()
-        coming: dict[str, Counter[str]] = {to: Counter() for _home, to in self.open.values()}
+        coming = {to: Size() for _home, to in self.open.values()}
         found, crowded = [], []
         for name in sorted(self.open, key=lambda name: (name not in copying, postponed.get(name, 0.0))):
             home, to = self.open[name]
+            needed = total([coming[to], self.capacity.size(name)])
             if name not in copying:
                 if 0 < limit <= max(busy[home], busy[to]) or self.vms[name]["role"] != "Started":
                     continue
-                if not moves.fits(coming[to] + Counter(self.size(name)), self.room(to)):
+                if not fits(needed, self.capacity.free(to)):
                     crowded.append(name)
                     continue
                 found.append(name)
             busy.update((home, to))
-            coming[to].update(self.size(name))
+            coming[to] = needed
         # If all wait for each other's room, one goes ahead, as in Pacemaker.
         return found if busy else crowded[:1]

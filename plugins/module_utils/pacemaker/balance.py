@@ -8,17 +8,11 @@ Private to the collection.
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
+from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from xml.etree.ElementTree import Element
 
-from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import (
-    Failover,
-    VmGroup,
-    domains_to_survive,
-    failures,
-)
 from ansible_collections.cairn.hci.plugins.module_utils.balance.imbalance import Imbalance
 from ansible_collections.cairn.hci.plugins.module_utils.balance.pairs import (
     MirroredPools,
@@ -29,96 +23,17 @@ from ansible_collections.cairn.hci.plugins.module_utils.balance.pairs import (
     balancing_pairs,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import balancing_moves
-from ansible_collections.cairn.hci.plugins.module_utils.balance.rooms import ApartLabel, NodeSize
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import NodeLoad, measure_load
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, sleep
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ALWAYS, VM, ident, merge, vm_of
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import DOMAIN, SURVIVE
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.failover import Failover, domains_to_survive, failures
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import NodeSize, VmGroup
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import measure_load
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.capacity import Capacity
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ALWAYS, VM, merge, vm_of
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import DOMAIN
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 ATTEMPTS = 20
 ADVICE = "wait until it is idle ('crm_mon -1'), and look for constraints that were added by hand"
-
-
-def colocations(cib: Element, kind: str) -> Iterator[tuple[Element, list[str]]]:
-    """Yield our colocations of one kind, each with its VMs."""
-    for one in cib.iterfind("configuration/constraints/rsc_colocation"):
-        if one.get("id", "").startswith(ident(kind, "")):
-            members = [ref.get("id", "") for ref in one.iter("resource_ref")]
-            yield one, [name.removeprefix(VM) for name in members or (one.get("rsc", ""), one.get("with-rsc", ""))]
-
-
-def apart_labels(cib: Element) -> dict[str, list[ApartLabel]]:
-    """Return what keeps each VM apart from others."""
-    found = defaultdict(list)
-    for kind in ("apart", "domain"):
-        for one, names in colocations(cib, kind):
-            for name in names:
-                found[name].append(ApartLabel(one.get("id", ""), kind == "domain", one.get("score") == f"-{ALWAYS}"))
-    return found
-
-
-def companions(cib: Element, at: Mapping[str, str]) -> list[tuple[str, ...]]:
-    """Return all running VMs, in groups that vm_together joins."""
-    groups = {name: {name} for name in at}
-    for _one, names in colocations(cib, "together"):
-        joined = set[str]().union(*(groups[name] for name in names if name in at))
-        groups |= dict.fromkeys(joined, joined)
-    return sorted({tuple(sorted(group)) for group in groups.values()})
-
-
-def preferences(cib: Element) -> dict[str, dict[str, int]]:
-    """Return the scores of the nodes in each VM's vm_prefer."""
-    scores = defaultdict[str, dict[str, int]](dict)
-    for one in cib.iterfind("configuration/constraints/rsc_location"):
-        if one.get("id", "").startswith(ident("prefer", "")):
-            scores[one.get("rsc", "").removeprefix(VM)][one.get("node", "")] = int(one.get("score", "0"))
-    return scores
-
-
-def unwelcome(cib: Element, at: Mapping[str, str], nodes: set[str]) -> dict[str, set[str]]:
-    """Return the nodes to which each VM should not move: it would restart there, or vm_prefer ranks them lower."""
-    found, scores = defaultdict(set, moves.closed_nodes(cib)), preferences(cib)
-    for name in scores.keys() & at.keys():
-        own = scores[name]
-        found[name] = found[name] | {node for node in nodes if own.get(node, 0) < own.get(at[name], 0)}
-    # It is on its way, or an interrupted run has left it there.
-    for _id, name, node in moves.pulls(cib, moves.MOVED) + moves.pulls(cib, moves.DRAINED):
-        found[name] = nodes if node in nodes else found[name]
-    return found
-
-
-def vm_groups(cib: Element, at: Mapping[str, str], loads: Mapping[str, NodeLoad]) -> Iterator[VmGroup]:
-    """Yield the VMs that run on the nodes `at`, with their sizes and rules."""
-    sizes = {one.get("id", "").removeprefix(VM): moves.size(one) for one in cib.iter("primitive")}
-    labels, avoid = apart_labels(cib), unwelcome(cib, at, set(loads))
-    # Copying the disks of a pinned VM would be more load than it saves.
-    limits = moves.allowed_nodes(cib) | {name: {node} for name, node in moves.pins(cib).items()}
-    for names in companions(cib, at):
-        # VMs that could not be joined stay where they are.
-        split = len({at[name] for name in names}) > 1
-        for own in [(name,) for name in names] if split else [names]:
-            allowed = [limits[name] for name in own if name in limits]
-            yield VmGroup(
-                own,
-                at[own[0]],
-                memory=sum(sizes[name].get("memory", 0) for name in own),
-                vcpus=sum(sizes[name].get("vcpus", 0) for name in own),
-                load=sum(loads[at[name]].domains.get(name, 0) for name in own),
-                among=frozenset(loads).intersection(*allowed) if allowed else None,
-                avoid=frozenset(loads) if split else frozenset().union(*(avoid[name] for name in own)),
-                apart=tuple(dict.fromkeys(label for name in own for label in labels[name])),
-            )
-
-
-def node_sizes(cib: Element, at: Mapping[str, str], loads: Mapping[str, NodeLoad]) -> Iterator[NodeSize]:
-    """Yield the nodes whose load was measured."""
-    with_domain = sleep.cluster_property(cib, SURVIVE) == "domain"
-    for name, load in loads.items():
-        room = moves.room(cib, name, {})
-        others = sum(busy for domain, busy in load.domains.items() if domain not in at)
-        domain = moves.attributes(cib, name).get(DOMAIN, name)
-        yield NodeSize(name, room.get("memory", 0), room.get("vcpus", 0), load.cpus, domain, others, with_domain)
 
 
 def where_running(shown: Element) -> dict[str, str]:
@@ -152,7 +67,7 @@ def survivors(cib: Element, lost: str) -> dict[str, str]:
 
 def stranded_vms(cib: Element, nodes: list[NodeSize], groups: list[VmGroup]) -> dict[str, set[str]]:
     """Return the VMs that would not run without each node, or domain to survive. Pacemaker is asked if in doubt."""
-    failover = Failover(nodes, groups, [group.node for group in groups])
+    failover = Failover(nodes, groups)
     # Those with local disks never fail over.
     running = {name for group in groups for name in group.names} - moves.pins(cib).keys()
     ours = ("cairn-", moves.MOVED, moves.ASKED, moves.DRAINED)
@@ -350,10 +265,11 @@ def plan_balance(params: Object, targets: set[str] | None = None) -> Object:
     cib, shown = cli.query(), cli.monitor()
     at = {name: node for name, node in where_running(shown).items() if node in loads}
     unmanaged = {vm_of(one.get("id", "")) for one in shown.iterfind("resources//resource[@managed='false']")}
-    nodes = list(node_sizes(cib, at, loads))
+    capacity = Capacity(cib)
+    nodes = capacity.measured(at, loads)
     groups = [
         group if unmanaged.isdisjoint(group.names) else replace(group, avoid=frozenset(loads))
-        for group in vm_groups(cib, at, loads)
+        for group in capacity.groups(at, loads)
     ]
     if targets is not None:
         groups = [replace(group, avoid=group.avoid | frozenset(loads.keys() - targets)) for group in groups]

@@ -14,6 +14,7 @@ from xml.etree.ElementTree import Element
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import majority
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, moves
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.capacity import Capacity
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import DRAINING, STANDBY, merge
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
@@ -112,7 +113,7 @@ def vm_blockers(
 ) -> Iterator[str]:
     """Yield a sentence for each VM that would stop or restart; `after` is where Pacemaker would run them."""
     taking = [other for other, state in nodes.items() if other != name and moves.takes_vms(state)]
-    closed = moves.closed_nodes(cib)
+    closed, capacity = moves.closed_nodes(cib), Capacity(cib, after)
     for vm in moves.existing(cib, sorted(running)):
         now, then = running[vm], after.get(vm)
         # Somebody else is shutting it down.
@@ -121,7 +122,7 @@ def vm_blockers(
         to = None if then is None else moves.running_on(then)
         lost, leaves = to in (None, name), moves.running_on(now) == name
         if leaves and lost:
-            yield f"{vm} can't leave {name}: {moves.why_not(cib, after, vm, taking)}."
+            yield f"{vm} can't leave {name}: {capacity.why_not(vm, taking)}."
         elif leaves and to in closed.get(vm, set()):
             yield f"{vm} can't leave {name}: {moves.lacks_features([str(to)])}."
         elif moves.running_on(now) not in (None, name) and lost:

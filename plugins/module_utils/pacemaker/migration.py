@@ -23,6 +23,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
     progress,
     underway,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.capacity import Capacity
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import merge, vm_of
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.scope import Scope
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
@@ -181,13 +182,13 @@ class Migrations(Resource):
         if not moves.takes_vms(self.nodes[to]):
             raise ResourceError(f"{name} can't move to {to}: that node is {moves.why_unusable(self.nodes[to])}.")
         if then != to:
-            raise ResourceError(f"{name} can't move to {to}: {moves.why_not(self.cib, self.after, name, [to])}.")
+            raise ResourceError(f"{name} can't move to {to}: {Capacity(self.cib, self.after).why_not(name, [to])}.")
 
     def check_anywhere(self, name: str, now: str, then: str | None) -> None:
         """Raise ResourceError if a VM can't move to any other node."""
         if then in (None, now):
             others = [node for node, state in self.nodes.items() if node != now and moves.takes_vms(state)]
-            raise ResourceError(f"{name} can't leave {now}: {moves.why_not(self.cib, self.after, name, others)}.")
+            raise ResourceError(f"{name} can't leave {now}: {Capacity(self.cib, self.after).why_not(name, others)}.")
 
     def apply_all(self, work: list[tuple[Object | None, Object, list[Change]]]) -> None:
         """Write all requests in one patch. A VM whose request is removed stays, and the drain that made it ends."""

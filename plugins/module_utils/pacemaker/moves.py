@@ -170,22 +170,6 @@ def closed_nodes(cib: Element) -> dict[str, set[str]]:
     return found
 
 
-def size(element: Element | None) -> dict[str, int]:
-    """Return the utilization of a resource, or the capacity of a node."""
-    pairs = () if element is None else element.iterfind("utilization/nvpair")
-    return {pair.get("name", ""): int(pair.get("value", "0")) for pair in pairs}
-
-
-def room(cib: Element, node: str, running: Mapping[str, Object]) -> dict[str, int]:
-    """Return a node's free capacity for VMs."""
-    left = size(cib.find(f"configuration/nodes/node[@uname='{node}']"))
-    for name, vm in running.items():
-        if node in vm["nodes"]:
-            for what, amount in size(resource_of(cib, name)).items():
-                left[what] = left.get(what, 0) - amount
-    return left
-
-
 def resource_of(cib: Element, vm: str) -> Element | None:
     """Return the resource of a VM."""
     return cib.find(f"configuration/resources/primitive[@id='{resource_id(vm)}']")
@@ -197,49 +181,9 @@ def existing(cib: Element, names: Iterable[str]) -> list[str]:
     return [name for name in names if resource_id(name) in there]
 
 
-def fits(needed: Mapping[str, int], left: Mapping[str, int]) -> bool:
-    """Whether a VM fits into the free capacity; a missing value means unlimited, as in Pacemaker."""
-    return all(amount <= left.get(what, amount) for what, amount in needed.items())
-
-
-def words(amounts: Mapping[str, int]) -> str:
-    """Return amounts as text."""
-    parts = {"memory": "{} MiB", "vcpus": "{} vcpus"}
-    return " and ".join(
-        parts.get(what, what + " {}").format(max(amount, 0)) for what, amount in sorted(amounts.items())
-    )
-
-
 def lacks_features(nodes: Iterable[str]) -> str:
     """Explain why a running VM can't move to these nodes; see `closed_nodes`, which only site.yml updates."""
     return (
         f"when site.yml last ran, it used CPU features that {' and '.join(nodes)} can't provide; if it has restarted "
         "since, run site.yml again, or else shut it down first"
-    )
-
-
-def why_not(cib: Element, running: Mapping[str, Object], vm: str, nodes: Iterable[str]) -> str:
-    """Explain why none of these nodes, which can take VMs, can take this one."""
-    there, allowed = list(nodes), allowed_nodes(cib).get(vm)
-    possible = [node for node in there if allowed is None or node in allowed]
-    if not possible and (pair := pairs(cib).get(vm)):
-        if (stale := stale_copies(cib).get(vm)) in there:
-            return f"its copy on {stale} is not current; wait until that has caught up, see playbooks/status.yml"
-        if pair.isdisjoint(there):
-            return f"only {' and '.join(sorted(pair))} have copies of its disks; see playbooks/vm/pair.yml"
-    if not possible:
-        only = ", ".join(sorted(allowed or ()))
-        return f"only {only} may run it (because of vm_nodes, its networks or its pools)"
-    closed = closed_nodes(cib).get(vm, set())
-    if closed.issuperset(possible):
-        return lacks_features(possible)
-    possible = [node for node in possible if node not in closed]
-    needed = size(resource_of(cib, vm))
-    left = {node: room(cib, node, running) for node in possible}
-    if not any(fits(needed, free) for free in left.values()):
-        free = ", ".join(f"{node} has {words({what: left[node].get(what, 0) for what in needed})}" for node in possible)
-        return f"it needs {words(needed)}, but {free} left"
-    return held_by_hand(cib).get(vm) or (
-        f"there is no place for it next to the other VMs on {' or '.join(possible)}, because of free memory, vm_apart, "
-        "vm_together, or an earlier failure there ('crm_mon -1')"
     )

@@ -15,14 +15,14 @@ from types import MappingProxyType
 from xml.etree.ElementTree import Element
 
 from ansible_collections.cairn.hci.plugins.module_utils.balance.placement import ChosenNode, choose_nodes
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import NOWHERE
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import NodeLoad
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import balance, moves
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.capacity import Capacity, preferences
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import Wanted, ident
 
 # The score of a suggestion. It only decides among nodes that are equal by all rules, and never moves a running VM.
 HINT = 10
-# The node of a VM that doesn't run yet.
-NOWHERE = ""
 
 
 def hints(chosen: Mapping[str, ChosenNode]) -> Wanted:
@@ -42,20 +42,21 @@ def place_new(
     A VM with a pair starts on the `first` node of that, for which the room after a failure was planned.
     """
     at = {name: node for name, node in balance.where_running(shown).items() if node in loads}
-    everyone = at | dict.fromkeys(names, NOWHERE)
-    groups = list(balance.vm_groups(cib, everyone, {**loads, NOWHERE: NodeLoad(0, {})}))
+    capacity, everyone = Capacity(cib), at | dict.fromkeys(names, NOWHERE)
+    groups = capacity.groups(everyone, {**loads, NOWHERE: NodeLoad(0, {})})
     running = [group for group in groups if group.node != NOWHERE]
     # A new VM is expected to be as busy as the others.
     busy = sum(group.load for group in running) / max(sum(group.vcpus for group in running), 1)
-    joins = {name: {at[one] for one in own if one in at} for own in balance.companions(cib, everyone) for name in own}
-    scores, new = balance.preferences(cib), {}
+    joined = ([vm.names[0] for vm in own] for own in capacity.together(everyone))
+    joins = {name: {at[one] for one in own if one in at} for own in joined for name in own}
+    scores, new = preferences(cib), {}
     for group in groups:
         if group.node == NOWHERE:
             among = frozenset(filter(group.runs_on, joins[group.names[0]] or loads))
             among = among.intersection(first[name] for name in group.names if name in first) or among
             preferred = sum((Counter(scores[name]) for name in group.names), Counter[str]())
             new[replace(group, load=busy * group.vcpus, among=among)] = preferred
-    found = choose_nodes(list(balance.node_sizes(cib, at, loads)), running, new)
+    found = choose_nodes(capacity.measured(at, loads), running, new)
     chosen = {name: one for group, one in found.items() for name in group.names}
     # In a full cluster, an even spread may leave no gap for the last VMs.
     return chosen if len(found) == len(new) else {}

@@ -21,7 +21,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.backup.snapshots import 
 from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import TOLERANCE
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.hours import open_since
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import NodeLoad, measure_load
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import measure_load
 from ansible_collections.cairn.hci.plugins.module_utils.node import lock
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
     balance,
@@ -32,6 +32,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
     sleep,
     underway,
 )
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.capacity import Capacity, unmeasured
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import merge, nvpairs
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import BALANCE
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.migration import Migrations
@@ -156,7 +157,7 @@ def empty_node(name: str) -> None:
     set_stage(name, sleep.WOKEN, f"It is not empty yet; see 'journalctl -u cairn-move' on {os.uname().nodename}.")
     own = {vm: node for vm, node in balance.where_running(shown).items() if node == name}
     then = balance.where_running(cli.simulate(drain.drained(cib, {name}, {})))
-    groups = balance.vm_groups(cib, own, {name: NodeLoad(0, {})})
+    groups = Capacity(cib).groups(own, unmeasured([name]))
     migrate_batches(balance.batches({group: then[group.names[0]] for group in groups if group.names[0] in then}))
     if name in balance.where_running(cli.monitor()).values():
         raise ResourceError(f"{name} stays on, because it still has VMs; see 'crm_mon -1'.")

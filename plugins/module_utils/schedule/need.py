@@ -14,10 +14,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Set
 from xml.etree.ElementTree import Element
 
-from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import Failover, failures
 from ansible_collections.cairn.hci.plugins.module_utils.basics import majority
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.failover import Failover, failures
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import NodeLoad
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import balance, cli, drain, moves, progress, sleep
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.capacity import Capacity, unmeasured
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import DOMAIN
 
 # The share of the remaining CPUs that VMs may keep busy when a node goes to sleep, and while it sleeps.
@@ -64,41 +65,34 @@ def too_much_load(loads: Mapping[str, NodeLoad], off: Set[str], limit: float) ->
         yield LOAD
 
 
-def _unmeasured(shown: Element) -> dict[str, NodeLoad]:
-    """Return all nodes, for questions in which only sizes count."""
-    return dict.fromkeys(cli.nodes(shown), NodeLoad(0, {}))
-
-
 def too_little_room(cib: Element, shown: Element, off: Set[str]) -> Iterator[str]:
     """Losses after which VMs would find no room."""
     at = {name: node for name, node in balance.where_running(shown).items() if node not in off}
-    nodes = list(balance.node_sizes(cib, at, _unmeasured(shown)))
-    groups = list(balance.vm_groups(cib, at, _unmeasured(shown)))
-    failover = Failover(nodes, groups, [group.node for group in groups])
+    capacity, loads = Capacity(cib), unmeasured(cli.nodes(shown))
+    nodes, groups = capacity.measured(at, loads), capacity.groups(at, loads)
+    failover = Failover(nodes, groups)
     for lost in failures(nodes, groups):
         if failover.stranded(lost | off) > failover.stranded(lost):
             yield f"The loss of {' and '.join(sorted(lost))} would leave VMs without room."
 
 
-def _compromises(cib: Element, shown: Element) -> int:
+def _compromises(capacity: Capacity, shown: Element) -> int:
     """Return a number that grows when VMs of a vm_apart share a place, or those of a vm_together are split."""
-    at = balance.where_running(shown)
-    nodes = {node.name: node for node in balance.node_sizes(cib, at, _unmeasured(shown))}
-    labels = balance.apart_labels(cib)
-    places = [label.place(nodes[node]) for name, node in at.items() for label in labels[name]]
-    return len(places) - len(set(places)) + sum(len({at[one] for one in own}) for own in balance.companions(cib, at))
+    together = capacity.together(balance.where_running(shown))
+    places = [label.place(capacity.node(vm.node)) for own in together for vm in own for label in vm.apart]
+    return len(places) - len(set(places)) + sum(len({vm.node for vm in own}) for own in together)
 
 
 def harm_of_leaving(cib: Element, shown: Element, name: str) -> Iterator[str]:
     """What would be wrong after Pacemaker has given the VMs of one more node to the others."""
     off, drained = sleep.in_stage(cib, *sleep.OUT) | {name}, drain.drained(cib, {name}, {})
-    then = cli.simulate(drained)
-    if _compromises(cib, then) > _compromises(cib, shown):
+    then, capacity = cli.simulate(drained), Capacity(cib)
+    if _compromises(capacity, then) > _compromises(capacity, shown):
         yield "Its VMs can't leave without breaking vm_apart or vm_together."
     yield from too_little_room(cib, then, off)
     # Pacemaker has the last word.
-    at, others = balance.where_running(then), {node: one for node, one in _unmeasured(then).items() if node not in off}
-    nodes, groups = list(balance.node_sizes(cib, at, others)), list(balance.vm_groups(cib, at, others))
+    at, others = balance.where_running(then), unmeasured(node for node in cli.nodes(then) if node not in off)
+    nodes, groups = capacity.measured(at, others), capacity.groups(at, others)
     for lost, names in balance.stranded_vms(cli.transition(drained)[1], nodes, groups).items():
         if names and names & balance.survivors(cib, lost).keys():
             yield f"The loss of {lost} would leave VMs without room."

@@ -9,11 +9,14 @@ Private to the collection.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from math import inf
 
 from ansible_collections.cairn.hci.plugins.module_utils.ha.state import read_state
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import Size, fits, in_words
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.capacity import Capacity
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import MEMORY, NICS, Guests
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import Fault, failed, held
@@ -21,25 +24,25 @@ from ansible_collections.cairn.hci.plugins.module_utils.selftest.store import ch
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, parse_size
 
 # A node has the main guest and a copy of it at the same time.
-NEEDED = {"memory": 2 * (parse_size(MEMORY) + overhead(1)) // MIB, "vcpus": 2}
+NEEDED = Size(2 * (parse_size(MEMORY) + overhead(1)) // MIB * MIB, 2)
 # What the image, the main guest and its copies may take in the pool, and each other guest.
 SHARED_BYTES, GUEST_BYTES = 512 * MIB, 32 * MIB
 
 
-def why_no_guest(state: Object, left: Mapping[str, int]) -> str:
+def why_no_guest(state: Object, left: Size) -> str:
     """Return why a node can't take guests, from its state and free capacity in Pacemaker; empty if it can. Pure."""
     if not moves.takes_vms(state):
         return f"It is {moves.why_unusable(state)}."
-    if not moves.fits(NEEDED, left):
-        return f"It has no room: guests need {moves.words(NEEDED)}, but {moves.words(left)} are left."
+    if not fits(NEEDED, left):
+        return f"It has no room: guests need {in_words(NEEDED)}, but {in_words(left)} are left."
     return ""
 
 
-def free_memory(guests: Guests, node: str) -> dict[str, int]:
-    """Return the memory that a node could give to guests, in MiB, where no Pacemaker counts it."""
+def free_memory(guests: Guests, node: str) -> Size:
+    """Return the memory that a node could give to guests, where no Pacemaker counts it."""
     with explained(f"libvirt of {node}"):
         found = guests.finder.connection(node).getMemoryStats(-1)
-    return {"memory": (found["free"] + found["cached"]) // 1024}
+    return Size((found["free"] + found["cached"]) * 1024, inf)
 
 
 def unusable_nodes(guests: Guests) -> dict[str, str]:
@@ -47,8 +50,8 @@ def unusable_nodes(guests: Guests) -> dict[str, str]:
     nodes = guests.plan["nodes"]
     if guests.plan["ha"]:
         cib, shown = cli.query(), cli.monitor()
-        states, running = cli.nodes(shown), moves.vms(cli.resources(shown))
-        found = {node: why_no_guest(states.get(node, {}), moves.room(cib, node, running)) for node in nodes}
+        states, capacity = cli.nodes(shown), Capacity(cib, moves.vms(cli.resources(shown)))
+        found = {node: why_no_guest(states.get(node, {}), capacity.free(node)) for node in nodes}
     else:
         found = {node: why_no_guest({"online": True}, free_memory(guests, node)) for node in nodes}
     having = {node for one in guests.plan["pools"].values() for node in one["nodes"]}

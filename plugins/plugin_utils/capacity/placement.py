@@ -8,10 +8,11 @@ Private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
+from typing import ClassVar
 
-from ansible_collections.cairn.hci.plugins.module_utils.balance.rooms import Rooms
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import ApartLabel, NodeSize, fits
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.rooms import Rooms
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake, record_of
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Refusal
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
@@ -41,37 +42,16 @@ class VmNeeds:
     tied: bool = False
     pair: tuple[str, ...] = ()
     new_pair: bool = False
+    # Labels only count where VMs are joined into groups; see spare_capacity.py.
+    apart: ClassVar[tuple[ApartLabel, ...]] = ()
 
 
-@dataclass
-class NodeRoom:
-    """What a node has left for VMs: memory in bytes, and vcpus."""
-
-    name: str
-    memory: int
-    vcpus: float
-
-    def holds(self, vm: VmNeeds) -> bool:
-        """Whether there is room for the VM."""
-        return vm.memory <= self.memory and vm.vcpus <= self.vcpus
-
-    def take(self, vm: VmNeeds) -> None:
-        """Reserve the room for the VM."""
-        self.memory -= vm.memory
-        self.vcpus -= vm.vcpus
-
-
-def rooms_of(nodes: Iterable[NodeRoom], domains: Mapping[str, str], *, spread: bool) -> Rooms:
-    """Copy the room of nodes, to fill it."""
-    return Rooms([(node.name, node.memory, node.vcpus) for node in nodes], domains, spread=spread)
-
-
-def check_sizes(nodes: list[NodeRoom], vms: list[VmNeeds]) -> list[str]:
+def check_sizes(nodes: list[NodeSize], vms: list[VmNeeds]) -> list[str]:
     """The errors about VMs that would not even fit on an empty node, and about the total of all VMs."""
     errors = []
     new = [vm for vm in vms if not vm.settled]
     for vm in new:
-        if any(node.holds(vm) for node in nodes if vm.among is None or node.name in vm.among):
+        if any(fits(vm, node) for node in nodes if vm.among is None or node.name in vm.among):
             continue
         if able := [node for node in nodes if vm.among is None or node.name in vm.among]:
             memory, vcpus = max(node.memory for node in able), max(node.vcpus for node in able)
@@ -95,66 +75,52 @@ def check_sizes(nodes: list[NodeRoom], vms: list[VmNeeds]) -> list[str]:
     return errors
 
 
-def place(nodes: list[NodeRoom], vms: list[VmNeeds]) -> dict[str, str]:
+def place(nodes: list[NodeSize], vms: list[VmNeeds]) -> dict[str, str]:
     """Return the node of each VM. Raise ResourceError with a sentence for each VM without room.
 
     VMs with vm_node come first, then existing ones, which stay. The others are spread, the largest first, each to the
     node with the most free memory.
     """
-    left = {node.name: NodeRoom(node.name, node.memory, node.vcpus) for node in nodes}
+    rooms = Rooms(nodes)
     errors = check_sizes(nodes, vms)
     if errors:
         raise Refusal([record_of(one) for one in errors])
     placed: dict[str, str] = {}
-    fixed = [vm for vm in vms if vm.node or vm.home in left]
+    fixed = [vm for vm in vms if vm.node or vm.home in rooms.nodes]
     for vm in sorted(fixed, key=lambda vm: (vm.node is None, vm.name)):
-        node = left[vm.node or str(vm.home)]
-        if not (vm.settled or node.holds(vm)):
-            errors.append(_no_room(vm, node))
+        node = vm.node or str(vm.home)
+        if not (vm.settled or rooms.holds(vm, node)):
+            errors.append(_no_room(vm, rooms, node))
             continue
-        node.take(vm)
-        placed[vm.name] = node.name
-    rest = sorted(
-        (vm for vm in vms if not (vm.node or vm.home in left)), key=lambda vm: (-vm.memory, -vm.vcpus, vm.name)
-    )
-    for spread in (True, False):
-        found, homeless = _fill(left, rest, spread)
-        if not homeless:
-            break
+        rooms.take(vm, node)
+        placed[vm.name] = node
+    rest = [vm for vm in vms if not (vm.node or vm.home in rooms.nodes)]
+    rest.sort(key=lambda vm: (-vm.memory, -vm.vcpus, vm.name))
+    found = list(rooms.places(rest))
+    if not all(node for _vm, node in found):
+        found = list(rooms.places(rest, spread=False))
     errors += [
         mistake(
             "",
-            f"{vm.name}: no node has {human(vm.memory)} of memory and {vm.vcpus} vcpus left; make VMs smaller, move "
-            f"some with vm_node, add a node, raise {MEMORY_LIMIT}, or raise {CPU_LIMIT}.",
+            f"{vm.name}: no node has {human(vm.memory)} of memory and {vm.vcpus} vcpus left; make VMs smaller, "
+            f"move some with vm_node, add a node, raise {MEMORY_LIMIT}, or raise {CPU_LIMIT}.",
             about=vm.name,
         )
-        for vm in homeless
+        for vm, node in found
+        if not node
     ]
     if errors:
         raise Refusal([record_of(one) for one in errors])
-    return placed | found
+    return placed | {vm.name: node for vm, node in found if node}
 
 
-def _fill(left: dict[str, NodeRoom], vms: list[VmNeeds], spread: bool) -> tuple[dict[str, str], list[VmNeeds]]:
-    """Place each VM on the node with the most free memory (`spread`), or where it fits most tightly."""
-    placed: dict[str, str] = {}
-    homeless = []
-    rooms = rooms_of(left.values(), {}, spread=spread)
-    for vm in vms:
-        if node := rooms.take(vm.memory, vm.vcpus, vm.among):
-            placed[vm.name] = node
-        else:
-            homeless.append(vm)
-    return placed, homeless
-
-
-def _no_room(vm: VmNeeds, node: NodeRoom) -> str:
+def _no_room(vm: VmNeeds, rooms: Rooms, node: str) -> str:
     """The error about a VM that does not fit where it must run."""
-    why = "vm_node" if vm.node else "its current node"
+    why, memory = "vm_node" if vm.node else "its current node", rooms.memory[node]
     return mistake(
         "",
-        f"{vm.name}: it needs {human(vm.memory)} of memory and {vm.vcpus} vcpus, but {node.name} ({why}) has only "
-        f"{human(max(node.memory, 0))} and {max(node.vcpus, 0):g} left; make VMs smaller, raise "
-        f"{MEMORY_LIMIT if vm.memory > node.memory else CPU_LIMIT}, or stop it and set another vm_node.",
+        f"{vm.name}: it needs {human(vm.memory)} of memory and {vm.vcpus} vcpus, but {node} ({why}) has only "
+        f"{human(max(memory, 0))} and {max(rooms.vcpus[node], 0):g} left; make VMs smaller, raise "
+        f"{MEMORY_LIMIT if vm.memory > memory else CPU_LIMIT}, or stop it and set another vm_node.",
         about=vm.name,
     )

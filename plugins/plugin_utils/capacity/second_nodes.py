@@ -10,9 +10,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 
-from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import VmGroup
 from ansible_collections.cairn.hci.plugins.module_utils.balance.pairs import MirroredPools, PairPlanner
-from ansible_collections.cairn.hci.plugins.module_utils.balance.rooms import NodeSize
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import NodeSize, VmGroup
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 

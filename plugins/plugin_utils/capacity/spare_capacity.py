@@ -9,15 +9,25 @@ Private to the collection.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from functools import cache
 from itertools import islice
 
-from ansible_collections.cairn.hci.plugins.module_utils.balance.rooms import ApartLabel
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.failover import PairFailover
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import (
+    NOWHERE,
+    Affinity,
+    NodeSize,
+    Size,
+    VmGroup,
+    fits,
+    inseparable,
+)
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.rooms import Rooms, hardest_first, homeless
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import NodeRoom, VmNeeds, rooms_of
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import VmNeeds
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
 
 # Each further sentence would say the same, and cost another search.
@@ -25,214 +35,42 @@ MOST_SENTENCES = 5
 ONLY_ITS_PAIR = " A VM with mirrored disks can only run on its pair (vm_pair)."
 
 
-@dataclass(frozen=True)
-class Affinity:
-    """A strict label: VMs that must run on different nodes (or failure domains), or on the same node."""
-
-    label: str
-    vms: frozenset[str]
-    apart: bool
-    by_domain: bool = False
-
-
-@dataclass
-class Inseparable:
-    """VMs that must run on the same node; usually a single one."""
-
-    vms: list[VmNeeds]
-    able: frozenset[str] = frozenset()
-
-    def __post_init__(self) -> None:
-        """Note the `names` of the VMs, their total needs as `whole`, and whether they are `tied` to a node."""
-        self.names, self.whole = {vm.name for vm in self.vms}, self.vms[0]
-        self.tied = any(vm.tied for vm in self.vms)
-        if len(self.vms) > 1:
-            memory, vcpus = sum(vm.memory for vm in self.vms), sum(vm.vcpus for vm in self.vms)
-            self.whole = VmNeeds(min(self.names), memory, vcpus)
-
-    @property
-    def paired(self) -> bool:
-        """Whether a pair limits its nodes."""
-        return any(vm.pair for vm in self.vms)
-
-
-def inseparable(vms: list[VmNeeds], bonds: list[Affinity], names: list[str]) -> list[Inseparable]:
-    """Group the VMs that must run together, each group with the nodes that can run all of it."""
-    there, groups = {vm.name for vm in vms}, dict[str, set[str]]()
-    for bond in bonds:
-        if not bond.apart:
-            together = set().union(*(groups.get(name, {name}) for name in bond.vms & there))
-            groups |= dict.fromkeys(together, together)
-    least = {id(group): min(group) for group in {id(group): group for group in groups.values()}.values()}
-    first = {name: least[id(group)] for name, group in groups.items()}
-    members: dict[str, list[VmNeeds]] = {vm.name: [] for vm in vms if first.get(vm.name, vm.name) == vm.name}
-    for vm in vms:
-        members[first.get(vm.name, vm.name)].append(vm)
-
-    @cache  # Most VMs can run on the same nodes, and share one set of them.
-    def able(*limits: frozenset[str] | None) -> frozenset[str]:
-        return frozenset(names).intersection(*filter(None, limits))
-
-    return [Inseparable(unit, able(*[vm.among for vm in unit])) for unit in members.values()]
-
-
-def _bound(found: list[Inseparable], bonds: list[Affinity]) -> Iterator[tuple[Affinity, list[Inseparable]]]:
+def _bound(groups: list[VmGroup], bonds: list[Affinity]) -> Iterator[tuple[Affinity, list[VmGroup]]]:
     """Each label of VMs that must run apart, with the groups that have one of them."""
-    numbers = {name: number for number, unit in enumerate(found) for name in unit.names}
+    numbers = {name: number for number, group in enumerate(groups) for name in group.names}
     for bond in (bond for bond in bonds if bond.apart):
-        yield bond, [found[number] for number in sorted({numbers[name] for name in bond.vms if name in numbers})]
-
-
-def contradictions(found: list[Inseparable], bonds: list[Affinity]) -> Iterator[str]:
-    """VMs that must run both together and apart, or together without a common node."""
-    for bond, units in _bound(found, bonds):
-        for unit in units:
-            both = sorted(unit.names & bond.vms)
-            if len(both) > 1:
-                yield mistake(
-                    "vm_affinity_strict",
-                    f"vm_affinity_strict: {some(both)} must run on different nodes (vm_apart {bond.label}) and on the "
-                    "same node (vm_together); remove one of the two.",
-                    among=tuple(both),
-                )
-    for unit in found:
-        if not unit.able and len(unit.vms) > 1:
-            yield mistake(
-                "vm_together",
-                f"vm_together: {some(sorted(unit.names))} must run on the same node, but no node has all their "
-                f"networks and is in all their vm_nodes{' and pairs' if unit.paired else ''}; correct these, or remove "
-                "vm_affinity_strict.",
-                among=tuple(sorted(unit.names)),
-            )
+        yield bond, [groups[number] for number in sorted({numbers[name] for name in bond.vms if name in numbers})]
 
 
 def _short_of_places(
-    found: list[Inseparable], bonds: list[Affinity], domains: dict[str, str]
+    groups: list[VmGroup], bonds: list[Affinity], nodes: Sequence[NodeSize]
 ) -> Iterator[tuple[Affinity, int]]:
-    """Labels with more VMs that must run apart than nodes or failure domains for them, and the number of those."""
+    """Labels with more VMs that must run apart than these nodes have places for, and the number of those."""
 
     @cache
-    def count(nodes: frozenset[frozenset[str]], by_domain: bool) -> int:
-        return len({domains[name] if by_domain else name for able in nodes for name in able})
+    def count(limits: frozenset[frozenset[str] | None], by_domain: bool) -> int:
+        able = (node for node in nodes if any(among is None or node.name in among for among in limits))
+        return len({node.domain if by_domain else node.name for node in able})
 
-    for bond, units in _bound(found, bonds):
-        if len(bond.vms) > (places := count(frozenset(unit.able for unit in units), bond.by_domain)):
+    for bond, own in _bound(groups, bonds):
+        if len(bond.vms) > (places := count(frozenset(group.among for group in own), bond.by_domain)):
             yield bond, places
 
 
-def too_many(found: list[Inseparable], bonds: list[Affinity], domains: dict[str, str]) -> Iterator[str]:
-    """The sentences about labels that are short of places."""
-    for bond, places in _short_of_places(found, bonds, domains):
-        kind = "in different failure domains (ha_failure_domain)" if bond.by_domain else "on different nodes"
-        yield mistake(
-            "vm_apart",
-            f"vm_apart {bond.label}: {len(bond.vms)} VMs ({some(sorted(bond.vms))}) must run {kind}, but only "
-            f"{places} can run them; use fewer VMs, or remove vm_affinity_strict.",
-            among=tuple(sorted(bond.vms)),
-        )
-
-
-def homeless(
-    found: list[Inseparable], nodes: list[NodeRoom], bonds: list[Affinity], domains: dict[str, str]
-) -> list[str]:
-    """The VMs that don't fit on these nodes: the better of two ways to fill them, the hardest VMs first."""
-    order, packer = _hardest_first(found, nodes), Packer(bonds, domains)
-    answers = []
-    for spread in (True, False):
-        placed = packer.fill(order, nodes, {}, spread=spread)
-        answers.append([name for unit in order if unit.whole.name not in placed for name in sorted(unit.names)])
-        if not answers[-1]:
-            break
-    return min(answers, key=len)
-
-
-def _hardest_first(found: list[Inseparable], nodes: list[NodeRoom]) -> list[Inseparable]:
-    """Those with the fewest nodes, then the largest."""
-    there = {node.name for node in nodes}
-    counts = {able: len(able & there) for able in {unit.able for unit in found}}
-    return sorted(found, key=lambda unit: (counts[unit.able], -unit.whole.memory, -unit.whole.vcpus, unit.whole.name))
-
-
-class Packer:
-    """Places groups of VMs on nodes, and keeps those apart that must be."""
-
-    def __init__(self, bonds: list[Affinity], domains: dict[str, str]) -> None:
-        """Note the labels of each VM, each with all its VMs."""
-        self.domains = domains
-        self.labels: dict[str, list[tuple[ApartLabel, frozenset[str]]]] = {}
-        for bond in (bond for bond in bonds if bond.apart):
-            label = ApartLabel(bond.label, bond.by_domain, strict=True)
-            for name in bond.vms:
-                self.labels.setdefault(name, []).append((label, bond.vms))
-
-    def fill(
-        self, order: list[Inseparable], nodes: list[NodeRoom], staying: dict[str, str], *, spread: bool
-    ) -> dict[str, str]:
-        """Return the node of each VM that fits. `staying` has those of other VMs, whose room is already taken."""
-        rooms = rooms_of(nodes, self.domains, spread=spread)
-        placed: dict[str, str] = {}
-        seen: set[str] = set()
-        for unit in order:
-            own = [pair for name in unit.names for pair in self.labels.get(name, ())]
-            for label, vms in own:
-                if label.name not in seen:
-                    seen.add(label.name)
-                    there = [staying[vm] for vm in vms if vm in staying]
-                    rooms.taken.update(label.at(node, self.domains.get(node, node)) for node in there)
-            if node := rooms.take(unit.whole.memory, unit.whole.vcpus, unit.able, [label for label, _vms in own]):
-                placed |= dict.fromkeys(unit.names, node)
-        return placed
-
-
-def surviving(found: list[Inseparable], lost: str) -> list[Inseparable]:
-    """The VMs that need room after the loss of a node: all but those that are tied to it."""
-    return [unit for unit in found if not (unit.tied and lost in unit.able)]
-
-
-def without_nodes(
-    found: list[Inseparable], nodes: list[NodeRoom], bonds: list[Affinity], domains: dict[str, str]
-) -> Iterator[str]:
-    """The nodes whose VMs the others have no room for.
-
-    All VMs are placed once. Usually those of a lost node fit into what is left, and no others need a look.
-    """
-    order, packer = _hardest_first(found, nodes), Packer(bonds, domains)
-    placed = packer.fill(order, nodes, {}, spread=True)
-    left = {node.name: replace(node) for node in nodes}
-    guests: dict[str, list[Inseparable]] = {name: [] for name in left}
-    for unit in (unit for unit in order if unit.whole.name in placed):
-        left[placed[unit.whole.name]].take(unit.whole)
-        guests[placed[unit.whole.name]].append(unit)
-    all_placed = sum(map(len, guests.values())) == len(found)
-    for lost, units in guests.items():
-        own = {name: placed.pop(name) for unit in units for name in unit.names}
-        moving = [unit for unit in units if not unit.tied]
-        moved = packer.fill(moving, [room for name, room in left.items() if name != lost], placed, spread=True)
-        placed |= own
-        if all_placed and len(moved) == sum(len(unit.names) for unit in moving):
-            continue
-        if without := homeless(surviving(found, lost), [node for node in nodes if node.name != lost], bonds, domains):
-            paired = any(unit.paired and not unit.names.isdisjoint(without) for unit in found)
-            yield (
-                f"If {lost} fails, the other nodes have no room for {some(without)}; make VMs smaller or fewer, "
-                f"add a node, or accept the risk with ha_spare: false.{ONLY_ITS_PAIR if paired else ''}"
-            )
-
-
-def short_seconds(nodes: list[NodeRoom], vms: list[VmNeeds], *, only_new: bool) -> Iterator[str]:
+def short_seconds(nodes: list[NodeSize], vms: list[VmNeeds], *, only_new: bool) -> Iterator[str]:
     """The nodes without room for the VMs that have their second copies there, if all others stay where they are.
 
     With `only_new`, those where a new pair is among the causes.
     """
-    left, coming = {node.name: replace(node) for node in nodes}, defaultdict[tuple[str, ...], list[VmNeeds]](list)
+    failover, coming = PairFailover(nodes), defaultdict[tuple[str, ...], list[VmNeeds]](list)
     paired = [vm for vm in vms if vm.pair and not vm.tied]
     for vm in paired:
-        left[vm.pair[0]].take(vm)
+        failover.take(vm, vm.pair[0], vm.pair[1:])
         coming[vm.pair].append(vm)
     gets_new = {vm.pair[0] for vm in paired if vm.new_pair}
     for (lost, second), own in sorted(coming.items()):
-        whole = Inseparable(own).whole
-        if not left[second].holds(whole) and (not only_new or second in gets_new or any(vm.new_pair for vm in own)):
+        is_short = not fits(Size(), failover.left(second, lost))
+        if is_short and (not only_new or second in gets_new or any(vm.new_pair for vm in own)):
             yield (
                 f"If {lost} fails, {second} has no room for all VMs whose second copies it has "
                 f"({some(sorted(vm.name for vm in own))}); run playbooks/balance.yml, make VMs smaller or fewer, add a "
@@ -240,84 +78,153 @@ def short_seconds(nodes: list[NodeRoom], vms: list[VmNeeds], *, only_new: bool) 
             )
 
 
-def alone(found: list[Inseparable], nodes: list[NodeRoom]) -> Iterator[tuple[str, str]]:
-    """The VMs that only one node can run, and why. Those with local disks are meant to be so."""
-    for unit in (unit for unit in found if not unit.tied):
-        fits = list(islice((node for node in nodes if node.name in unit.able and node.holds(unit.whole)), 2))
-        if len(fits) > 1:
-            continue
-        names, where = sorted(unit.names), fits[0].name if fits else "its node"
-        if len(unit.able) < 2:
-            why = f"can run it (see {'vm_pair, ' if unit.paired else ''}vm_nodes and vm_nics)"
-        else:
-            memory = human(unit.whole.memory)
-            why = f"has {memory} of memory and {unit.whole.vcpus} vcpus for it"
-        text = (
-            f"if {where} fails, no other node {why}; let a second node run it, bind it to {where} with vm_node, or "
-            "accept the risk with ha_spare: false."
-        )
-        yield from ((name, text) for name in names)
+class SpareCapacity:
+    """The VMs that the cluster places, with their strict labels, and what the nodes have for them."""
 
+    def __init__(self, nodes: list[NodeSize], vms: list[VmNeeds], bonds: list[Affinity]) -> None:
+        """Group the VMs that must run together, each group with the nodes that can run all of it."""
+        self.nodes, self.vms, self.bonds = nodes, vms, bonds
+        names = frozenset(node.name for node in nodes)
+        # Most VMs can run on the same nodes, and share one set of them.
+        able = {among: names & (among or names) for among in {vm.among for vm in vms}}
+        self.singles = [
+            VmGroup((vm.name,), vm.home or NOWHERE, vm.memory, vm.vcpus, among=able[vm.among]) for vm in vms
+        ]
+        self.groups = inseparable(self.singles, bonds)
+        self.paired = self.whole_groups({vm.name for vm in vms if vm.pair})
+        self.tied = self.whole_groups({vm.name for vm in vms if vm.tied})
 
-def crowded_out(nodes: list[NodeRoom], vms: list[VmNeeds], bonds: list[Affinity], domains: dict[str, str]) -> list[str]:
-    """The running VMs that Pacemaker would stop, because they can't stay, and it moves no others to make room."""
-    left, displaced = {node.name: replace(node) for node in nodes}, []
-    running = inseparable([vm for vm in vms if vm.settled], bonds, list(left))
-    for unit in sorted(running, key=lambda unit: -unit.whole.memory):
-        home = left[str(unit.vms[0].home)]
-        if home.name in unit.able and home.holds(unit.whole):
-            home.take(unit.whole)
-        else:
-            displaced.append(unit)
-    if not displaced:
-        return []
-    # Only the first one keeps them apart from the VMs that stay.
-    return homeless(running, nodes, bonds, domains) or homeless(displaced, list(left.values()), bonds, domains)
+    def whole_groups(self, names: set[str]) -> set[str]:
+        """These VMs, and those that must run together with them."""
+        return {name for group in self.groups if not names.isdisjoint(group.names) for name in group.names}
 
+    def contradictions(self) -> Iterator[str]:
+        """VMs that must run both together and apart, or together without a common node."""
+        for bond, groups in _bound(self.groups, self.bonds):
+            for group in groups:
+                both = sorted(bond.vms.intersection(group.names))
+                if len(both) > 1:
+                    yield mistake(
+                        "vm_affinity_strict",
+                        f"vm_affinity_strict: {some(both)} must run on different nodes (vm_apart {bond.label}) and on "
+                        "the same node (vm_together); remove one of the two.",
+                        among=tuple(both),
+                    )
+        for group in self.groups:
+            if not group.among and len(group.names) > 1:
+                yield mistake(
+                    "vm_together",
+                    f"vm_together: {some(group.names)} must run on the same node, but no node has all their "
+                    f"networks and is in all their vm_nodes{' and pairs' if group.names[0] in self.paired else ''}; "
+                    "correct these, or remove vm_affinity_strict.",
+                    among=group.names,
+                )
 
-def without_domains(
-    nodes: list[NodeRoom], vms: list[VmNeeds], bonds: list[Affinity], domains: dict[str, str]
-) -> Iterator[str]:
-    """The failure domains whose VMs the others have no room for.
-
-    VMs that are limited to one domain are meant to go down with it, and so are those of a strict vm_apart that has more
-    VMs than places are left.
-    """
-    found = inseparable(vms, bonds, [node.name for node in nodes])
-    for lost in dict.fromkeys(domains.values()):
-        left = [node for node in nodes if domains[node.name] != lost]
-        names = {node.name for node in left}
-        able = {one: one & names for one in {unit.able for unit in found}}
-        movable = [Inseparable(unit.vms, able[unit.able]) for unit in found if able[unit.able]]
-        impossible = {bond for bond, _places in _short_of_places(movable, bonds, domains)}
-        possible = [bond for bond in bonds if bond.apart and bond not in impossible]
-        if without := homeless(movable, left, possible, domains):
-            yield (
-                f"If all of {lost} fails, the other nodes have no room for {some(without)}; make VMs smaller or fewer, "
-                "add nodes, or accept the risk with ha_spare: false."
+    def too_many(self) -> Iterator[str]:
+        """The sentences about labels that are short of places."""
+        for bond, places in _short_of_places(self.groups, self.bonds, self.nodes):
+            kind = "in different failure domains (ha_failure_domain)" if bond.by_domain else "on different nodes"
+            yield mistake(
+                "vm_apart",
+                f"vm_apart {bond.label}: {len(bond.vms)} VMs ({some(sorted(bond.vms))}) must run {kind}, but only "
+                f"{places} can run them; use fewer VMs, or remove vm_affinity_strict.",
+                among=tuple(sorted(bond.vms)),
             )
 
+    def crowded_out(self) -> list[str]:
+        """The running VMs that Pacemaker would stop, because they can't stay, and it moves no others to make room."""
+        settled = (single for single, vm in zip(self.singles, self.vms, strict=True) if vm.settled)
+        rooms, running, displaced = Rooms(self.nodes), inseparable(settled, self.bonds), []
+        for group in sorted(running, key=lambda group: -group.memory):
+            if group.runs_on(group.node) and rooms.holds(group, group.node):
+                rooms.take(group, group.node)
+            else:
+                displaced.append(group)
+        if not displaced:
+            return []
+        # Only the first one keeps them apart from the VMs that stay.
+        return homeless(running, self.nodes) or homeless(displaced, rooms.left())
 
-def check(
-    nodes: list[NodeRoom], vms: list[VmNeeds], bonds: list[Affinity], domains: dict[str, str], spare: bool
-) -> list[tuple[str, str]]:
-    """All problems, as pairs of host and sentence. `spare`: there must be room after the loss of any one node."""
-    names = [node.name for node in nodes]
-    found = inseparable(vms, bonds, names)
-    wrong = [("", text) for text in (*contradictions(found, bonds), *too_many(found, bonds, domains))]
-    if wrong:
-        return wrong
-    if without := crowded_out(nodes, vms, bonds, domains):
-        text = (
-            f"Pacemaker would stop {some(without)}, because the VMs no longer fit on the nodes (each also needs memory "
-            "for QEMU); make room with vm/migrate.yml, make VMs smaller or fewer, or add a node."
-        )
-        return [("", text)]
-    if not spare:
-        return []
-    if single := list(alone(found, nodes)):
-        return single
-    # If all VMs have pairs, and those have room as they are, no search could say more.
-    proven = not bonds and all(vm.pair for vm in vms) and not any(short_seconds(nodes, vms, only_new=False))
-    lost = [] if proven else list(islice(without_nodes(found, nodes, bonds, domains), MOST_SENTENCES))
-    return [("", text) for text in lost or islice(short_seconds(nodes, vms, only_new=True), MOST_SENTENCES)]
+    def alone(self) -> Iterator[tuple[str, str]]:
+        """The VMs that only one node can run, and why. Those with local disks are meant to be so."""
+        for group in (group for group in self.groups if group.names[0] not in self.tied):
+            able = list(islice((node for node in self.nodes if group.runs_on(node.name) and fits(group, node)), 2))
+            if len(able) > 1:
+                continue
+            where = able[0].name if able else "its node"
+            if len(group.among or ()) < 2:
+                why = f"can run it (see {'vm_pair, ' if group.names[0] in self.paired else ''}vm_nodes and vm_nics)"
+            else:
+                why = f"has {human(group.memory)} of memory and {group.vcpus} vcpus for it"
+            text = (
+                f"if {where} fails, no other node {why}; let a second node run it, bind it to {where} with vm_node, or "
+                "accept the risk with ha_spare: false."
+            )
+            yield from ((name, text) for name in group.names)
+
+    def without_nodes(self) -> Iterator[str]:
+        """The nodes whose VMs the others have no room for. Those that are tied to a node go down with it.
+
+        All VMs are placed once. Usually those of a lost node fit into what is left, and no others need a look.
+        """
+        rooms = Rooms(self.nodes)
+        placed = list(rooms.places(hardest_first(self.groups, self.nodes)))
+        moving: dict[str, list[VmGroup]] = {name: [] for name in rooms.nodes}
+        for group, node in placed:
+            if node:
+                rooms.take(group, node)
+                moving[node] += [] if group.names[0] in self.tied else [group]
+        all_placed = all(node for _group, node in placed)
+        for lost, groups in moving.items():
+            if all_placed and all(node for _group, node in rooms.places(groups, frozenset([lost]))):
+                continue
+            surviving = [group for group in self.groups if not (group.names[0] in self.tied and group.runs_on(lost))]
+            if without := homeless(surviving, [node for node in self.nodes if node.name != lost]):
+                why = "" if self.paired.isdisjoint(without) else ONLY_ITS_PAIR
+                yield (
+                    f"If {lost} fails, the other nodes have no room for {some(without)}; make VMs smaller or fewer, "
+                    f"add a node, or accept the risk with ha_spare: false.{why}"
+                )
+
+    def without_domains(self) -> Iterator[str]:
+        """The failure domains whose VMs the others have no room for.
+
+        VMs that are limited to one domain are meant to go down with it, and so are those of a strict vm_apart that has
+        more VMs than places are left.
+        """
+        for lost in dict.fromkeys(node.domain for node in self.nodes):
+            left = [node for node in self.nodes if node.domain != lost]
+            names = {node.name for node in left}
+            movable = [group for group in self.groups if not names.isdisjoint(group.among or ())]
+            impossible = {bond.label for bond, _places in _short_of_places(movable, self.bonds, left)}
+            for number, group in enumerate(movable):
+                if group.apart and impossible:
+                    movable[number] = replace(
+                        group, apart=tuple(one for one in group.apart if one.name not in impossible)
+                    )
+            if without := homeless(movable, left):
+                yield (
+                    f"If all of {lost} fails, the other nodes have no room for {some(without)}; make VMs smaller or "
+                    "fewer, add nodes, or accept the risk with ha_spare: false."
+                )
+
+    def check(self, *, spare: bool, across_domains: bool) -> list[tuple[str, str]]:
+        """All problems, as pairs of host and sentence. `spare`: there must be room after the loss of any one node."""
+        if wrong := [*self.contradictions(), *self.too_many()]:
+            return [("", text) for text in wrong]
+        if without := self.crowded_out():
+            text = (
+                f"Pacemaker would stop {some(without)}, because the VMs no longer fit on the nodes (each also needs "
+                "memory for QEMU); make room with vm/migrate.yml, make VMs smaller or fewer, or add a node."
+            )
+            return [("", text)]
+        if not spare:
+            return []
+        if single := list(self.alone()):
+            return single
+        nodes, vms = self.nodes, self.vms
+        # If all VMs have pairs, and those have room as they are, no search could say more.
+        proven = not self.bonds and all(vm.pair for vm in vms) and not any(short_seconds(nodes, vms, only_new=False))
+        lost = [] if proven else list(islice(self.without_nodes(), MOST_SENTENCES))
+        lost = lost or list(islice(short_seconds(nodes, vms, only_new=True), MOST_SENTENCES))
+        return [("", text) for text in lost or (self.without_domains() if across_domains else ())]

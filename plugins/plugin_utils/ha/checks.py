@@ -11,13 +11,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import Affinity, NodeSize
 from ansible_collections.cairn.hci.plugins.module_utils.health.pacemaker import acceptance
 from ansible_collections.cairn.hci.plugins.module_utils.node.redfish import system_id
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity import spare_capacity
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import NodeRoom, VmNeeds
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.spare_capacity import Affinity
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import VmNeeds
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.spare_capacity import SpareCapacity
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import check_once
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
     Inventory,
@@ -272,16 +272,13 @@ def affinities(inventory: Inventory) -> list[Affinity]:
     return found
 
 
-def check_room(inventory: Inventory, vms: list[VmNeeds], nodes: list[NodeRoom], problems: Problems) -> None:
+def check_room(inventory: Inventory, vms: list[VmNeeds], nodes: list[NodeSize], problems: Problems) -> None:
     """Check that the VMs fit and satisfy strict labels, also after the loss of any one node or domain."""
     if inventory.cluster("ha_enabled"):
         # Without a member that is lost, its spare room is in use.
         spare = inventory.cluster("ha_spare") and not inventory.absent
-        bonds = affinities(inventory)
-        wrong = spare_capacity.check(nodes, vms, bonds, inventory.domains, spare)
-        if spare and inventory.across_domains and not wrong:
-            wrong = [("", text) for text in spare_capacity.without_domains(nodes, vms, bonds, inventory.domains)]
-        for host, text in wrong:
+        capacity = SpareCapacity(nodes, vms, affinities(inventory))
+        for host, text in capacity.check(spare=spare, across_domains=inventory.across_domains):
             problems.add(host, text)
 
 

@@ -13,10 +13,10 @@ import itertools
 import math
 from collections.abc import Iterator
 
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import NodeSize
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import NodeRoom
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import is_remote, monitors
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import FencingPlan, HaPlan
@@ -390,7 +390,7 @@ def fencing(inventory: Inventory, ids: dict[str, int], token_ms: int) -> Fencing
 
 
 def plan(
-    inventory: Inventory, addresses: dict[str, list[str]], room: list[NodeRoom], protected_vms: int
+    inventory: Inventory, addresses: dict[str, list[str]], room: list[NodeSize], protected_vms: int
 ) -> HaPlan | None:
     """The plan of high availability; None if it is disabled. `room` is what each node has left for the VMs."""
     if not inventory.cluster("ha_enabled"):

@@ -18,11 +18,13 @@ from functools import cache
 from itertools import islice
 from types import MappingProxyType
 
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import NodeSize
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.rooms import Rooms
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, human, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import MEMORY_LIMIT, NodeRoom, VmNeeds, place
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import MEMORY_LIMIT, VmNeeds, place
 from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.reserve import (
     GIB,
     advised_reserve,
@@ -61,27 +63,28 @@ class Placement:
 
     placed: dict[str, str]
     free: list[VmNeeds]
-    left: list[NodeRoom]
+    left: list[NodeSize]
     holders: dict[str, str] = field(default_factory=dict)
     pairs: dict[str, list[str]] = field(default_factory=dict)
 
 
-def room_for_vms(node: Machine, facts: Object, reserve: int, declared: set[str]) -> NodeRoom:
+def room_for_vms(node: Machine, facts: Object, reserve: int, declared: set[str]) -> NodeSize:
     """The room for VMs of the inventory: a node's resources without its `reserve`, and without other domains."""
+    domain = node.get("ha_failure_domain") or node.name
     if node.get("ha_witness"):
-        return NodeRoom(node.name, 0, 0)
-    others = [domain for domain in facts["domains"] if domain["active"] and domain["name"] not in declared]
-    memory = facts["memory"] - reserve - sum(domain["memory"] + overhead() for domain in others)
-    vcpus = facts["cpus"] * node.get("libvirt_cpu_overcommit") - sum(domain["vcpus"] for domain in others)
-    return NodeRoom(node.name, memory, vcpus)
+        return NodeSize(node.name, 0, 0, 0, domain)
+    others = [one for one in facts["domains"] if one["active"] and one["name"] not in declared]
+    memory = facts["memory"] - reserve - sum(one["memory"] + overhead() for one in others)
+    vcpus = facts["cpus"] * node.get("libvirt_cpu_overcommit") - sum(one["vcpus"] for one in others)
+    return NodeSize(node.name, memory, vcpus, facts["cpus"], domain)
 
 
-def room_for_pacemaker(room: NodeRoom, inventory: Inventory) -> NodeRoom:
+def room_for_pacemaker(room: NodeSize, inventory: Inventory) -> NodeSize:
     """Give back what Pacemaker's VMs outside the inventory take, because it counts them itself. They are transient."""
     domains = (inventory.nodes[room.name].facts or {})["domains"]
     own = [one for one in domains if one.get("transient") and one["name"] not in inventory.vms]
     memory, vcpus = sum(one["memory"] + overhead() for one in own), sum(one["vcpus"] for one in own)
-    return NodeRoom(room.name, room.memory + memory, room.vcpus + vcpus)
+    return replace(room, memory=room.memory + memory, vcpus=room.vcpus + vcpus)
 
 
 def huge_pages(node: Machine) -> dict[str, int]:
@@ -211,7 +214,7 @@ class Room:
             for name, node in self.nodes.items()
         }
 
-    def rooms(self, reserves: dict[str, int]) -> list[NodeRoom]:
+    def rooms(self, reserves: dict[str, int]) -> list[NodeSize]:
         """The room of each node beside these reserves and the services for others, with what it overcommits."""
         declared, services, advised = set(self.inventory.vms), service_memory(self.inventory), self.advised_reserves()
         found = []
@@ -225,18 +228,18 @@ class Room:
         """The memory that never returns to a node: huge pages, and that of VMs with PCI devices, like storage VMs."""
         return sum(huge_pages(node).values()) + self.with_devices[node.name]
 
-    def fit(self, rooms: list[NodeRoom], needs: list[VmNeeds], problems: Problems) -> Placement | None:
-        """Place VMs, and check that they also fit after a failure. The `rooms` lose what is bound to them."""
-        placed = attempt(problems, "", place, rooms, needs)
+    def fit(self, nodes: list[NodeSize], needs: list[VmNeeds], problems: Problems) -> Placement | None:
+        """Place VMs, and check that they also fit after a failure."""
+        placed = attempt(problems, "", place, nodes, needs)
         if placed is None:
             return None
-        left = {room.name: room for room in rooms}
+        rooms = Rooms(nodes)
         for vm in needs:
             if vm.name not in self.free:
-                left[placed[vm.name]].take(vm)
-        free = [vm for vm in needs if vm.name in self.free]
-        check_room(self.inventory, free, rooms, problems)
-        return Placement({name: node for name, node in placed.items() if name not in self.free}, free, rooms)
+                rooms.take(vm, placed[vm.name])
+        free, left = [vm for vm in needs if vm.name in self.free], rooms.left()
+        check_room(self.inventory, free, left, problems)
+        return Placement({name: node for name, node in placed.items() if name not in self.free}, free, left)
 
     def advised(self, reserves: dict[str, int], problems: Problems) -> Placement | None:
         """Place the VMs in ordinary memory beside these reserves, and in huge pages of each size."""
@@ -247,30 +250,32 @@ class Room:
         if found is None:
             return None
         for size in sorted(set(self.page_of.values())):
-            self.add_pages(found, size, problems)
+            found = self.with_pages(found, size, problems)
         found = replace(found, free=[vm for vm in self.needs if vm.name in self.free])
         problems.extend("", self.overfull(found))
         return found
 
-    def add_pages(self, found: Placement, size: str, problems: Problems) -> None:
+    def with_pages(self, found: Placement, size: str, problems: Problems) -> Placement:
         """Check the huge pages of one size. Pacemaker knows one kind of memory, and gets those that its VMs can use."""
         needs = [
             replace(vm, memory=self.paged[vm.name], vcpus=0, node=found.placed.get(vm.name))
             for vm in self.needs
             if self.page_of.get(vm.name) == size
         ]
-        pages = {name: NodeRoom(name, huge_pages(node).get(size, 0), 0) for name, node in self.nodes.items()}
+        pages = [replace(one, memory=huge_pages(self.nodes[one.name]).get(size, 0), vcpus=0) for one in found.left]
         short = Problems()
-        self.fit(list(pages.values()), needs, short)
+        paged = self.fit(pages, needs, short)
         # Huge pages are not overcommitted.
         sentences = (one.replace(f"raise {MEMORY_LIMIT}", "reserve more pages") for one in short.sentences())
         problems.extend("", (f"In huge pages of {size}: {sentence}" for sentence in sentences))
         wanted = Counter[frozenset[str] | None]()
         for vm in needs:
             wanted[vm.among] += vm.memory if vm.name in self.free else 0
-        for room in found.left:
-            usable = sum(memory for among, memory in wanted.items() if room.name in (among or pages))
-            room.memory += max(0, min(pages[room.name].memory, usable))
+        left = []
+        for room, own in zip(found.left, paged.left if paged else pages, strict=True):
+            usable = sum(memory for among, memory in wanted.items() if room.name in (among or self.nodes))
+            left.append(replace(room, memory=room.memory + max(0, min(own.memory, usable))))
+        return replace(found, left=left)
 
     def overfull(self, found: Placement) -> Iterator[str]:
         """The nodes that have less room than their VMs take now. Pacemaker would move or stop some of them."""
@@ -286,7 +291,7 @@ class Room:
                 yield f"{room.name} has {human(excess)} too little; move or shrink VMs{more}."
 
 
-def node_rooms(inventory: Inventory, devices: dict[str, list[Object]]) -> list[NodeRoom]:
+def node_rooms(inventory: Inventory, devices: dict[str, list[Object]]) -> list[NodeSize]:
     """What each node has for the VMs of the inventory, beside its advised reserve."""
     room = Room(inventory, {}, devices)
     return room.rooms(room.advised_reserves())

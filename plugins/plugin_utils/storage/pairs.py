@@ -13,12 +13,12 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Sequence
 
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import NodeSize
 from ansible_collections.cairn.hci.plugins.module_utils.disk import eligibility
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import NodeRoom
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
@@ -49,7 +49,7 @@ class Pairs:
     """
 
     def __init__(
-        self, inventory: Inventory, holders: Holders, rooms: Callable[[], list[NodeRoom]], problems: Problems
+        self, inventory: Inventory, holders: Holders, rooms: Callable[[], list[NodeSize]], problems: Problems
     ) -> None:
         """Find or choose the pairs, those of the largest new VMs first. `rooms` is only asked if there are any."""
         self.inventory, self.holders = inventory, holders

@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from cairn.server.cluster.outlook import room
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import capacity
 from cairn.server.cluster.outlook.affinity import domains, strict
 from cairn.server.cluster.outlook.capacity import Free, nodes_for_pairs
 from cairn.server.cluster.outlook.losses import Losses, estimate, simulate
@@ -32,7 +32,7 @@ def test_the_vms_of_a_lost_node_restart(healthy: Recording) -> None:
     assert found.restarts.keys() == {"web1", "web2"}
     assert set(found.restarts.values()) <= {"node1", "node2"}
     assert found.off == []
-    assert found.there == 2 * sum(node.memory for node in Room(healthy.pacemaker).nodes.values()) // 3
+    assert found.there == 2 * sum(node.memory for node in Room(healthy.pacemaker).usable.values()) // 3
     assert simulate(healthy.pacemaker, "node1").restarts == {}
 
 
@@ -62,8 +62,8 @@ def test_without_a_quorum_nothing_restarts(healthy: Recording) -> None:
 
 
 def test_the_estimates_for_all_nodes_read_the_cib_once(healthy: Recording, monkeypatch: pytest.MonkeyPatch) -> None:
-    read, amounts, losses = [], room.amounts, Losses(lambda _changed: None)
-    monkeypatch.setattr(room, "amounts", lambda element: read.append(element) or amounts(element))
+    read, size_of, losses = [], capacity.size_of, Losses(lambda _changed: None)
+    monkeypatch.setattr(capacity, "size_of", lambda element: read.append(element) or size_of(element))
     status = healthy.pacemaker
     assert [losses.get(status, node).off for node in status.nodes] == [[], [], []]
     assert len(read) == len(set(read)) > len(status.nodes)
@@ -75,6 +75,12 @@ def test_the_estimate_is_like_pacemaker(healthy: Recording) -> None:
     sized(healthy, 10000)
     for node in ("node1", "node2", "node3"):
         assert estimate(Room(healthy.pacemaker), node).off == simulate(healthy.pacemaker, node).off
+
+
+def test_the_estimate_chooses_the_emptiest_node_that_takes_vms(healthy):
+    assert estimate(Room(healthy.pacemaker), "node3").restarts["web1"] == "node1"
+    healthy.cib(drained("node1"))
+    assert estimate(Room(healthy.pacemaker), "node3").restarts == {"web1": "node2", "web2": "node2"}
 
 
 def places(cluster: Recording, vm: str) -> Iterator[tuple[bool, str]]:

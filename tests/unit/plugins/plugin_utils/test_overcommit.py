@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import NodeSize
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import pool_room
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import NodeRoom, VmNeeds, check_sizes
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import VmNeeds, check_sizes
 
 from .test_sizes import GIB, exists, room
 
@@ -38,7 +39,7 @@ def test_a_single_vm_must_fit_into_real_memory(world):
 
 @pytest.mark.parametrize(("memory", "vcpus", "kind"), [(3 * GIB, 1, "memory"), (GIB, 3, "cpu")])
 def test_a_refusal_for_all_vms_together_names_the_variable(memory, vcpus, kind):
-    (error,) = check_sizes([NodeRoom("node1", 4 * GIB, 4)], [VmNeeds(name, memory, vcpus) for name in "ab"])
+    (error,) = check_sizes([NodeSize("node1", 4 * GIB, 4, 4, "node1")], [VmNeeds(name, memory, vcpus) for name in "ab"])
     assert error.endswith(f"or raise libvirt_{kind}_overcommit.")
 
 

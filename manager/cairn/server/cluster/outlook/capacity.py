@@ -2,16 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Set
+from collections.abc import Set
 from dataclasses import replace
 from itertools import chain
 
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.failover import PairFailover
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import (
+    NOWHERE,
+    Affinity,
+    NodeSize,
+    VmGroup,
+    fits,
+    inseparable,
+)
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.rooms import homeless
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity import spare_capacity
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import NodeRoom, VmNeeds
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.spare_capacity import Affinity, Inseparable
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import DEFAULT_POOL, POOLS
 
 from cairn.server.cluster.news.known import Known
@@ -29,33 +36,16 @@ def nodes_for_pairs(known: Known) -> set[str] | None:
     return {name for name, can in kinds.items() if can and can.paired} or None
 
 
-class Failovers:
-    """What each node has left now, and after the loss of each other one, whose VMs with a pair it takes over."""
-
-    def __init__(self, room: Room) -> None:
-        # By node, and then by the lost one. Its own name stands for no loss.
-        self.left = {name: {lost: replace(node) for lost in room.nodes} for name, node in room.nodes.items()}
-        pairs = moves.pairs(room.status.cib)
-        for name, vm in room.vms.items():
-            pair = pairs.get(name, set())
-            first = room.places.get(name) or min(pair & self.left.keys(), default="")
-            if first in self.left:
-                self.take(vm, first, (pair - {first}) & self.left.keys())
-
-    def take(self, vm: VmNeeds, first: str, seconds: Iterable[str]) -> None:
-        """Reserve the room of a VM on its node, and for its failover."""
-        for node in (*self.left[first].values(), *(self.left[second][first] for second in seconds)):
-            node.take(vm)
-
-    def add(self, vm: VmNeeds, able: list[str]) -> bool:
-        """Give a VM the pair with the most room. Return whether any has enough."""
-        firsts = [name for name in able if all(node.holds(vm) for node in self.left[name].values())]
-        for first in sorted(firsts, key=lambda name: -self.left[name][name].memory):
-            seconds = [self.left[name][first] for name in able if name != first and self.left[name][first].holds(vm)]
+def add_pair(failover: PairFailover, vm: VmGroup, able: list[str]) -> bool:
+    """Give a VM the pair with the most room. Return whether any has enough, whichever node is lost."""
+    for first in sorted(able, key=lambda name: -failover.rooms.memory[name]):
+        if all(fits(vm, failover.left(first, lost)) for lost in (first, *failover.coming[first])):
+            others = {name: failover.left(name, first) for name in able if name != first}
+            seconds = {name: left.memory for name, left in others.items() if fits(vm, left)}
             if seconds:
-                self.take(vm, first, [max(seconds, key=lambda node: node.memory).name])
+                failover.take(vm, first, [max(seconds, key=seconds.__getitem__)])
                 return True
-        return False
+    return False
 
 
 class Free:
@@ -66,14 +56,14 @@ class Free:
     ) -> None:
         """If new VMs get a pair of nodes, `paired` has the nodes with their pool."""
         self.room, self.paired = room, paired
-        self.nodes, self.bonds, self.domains = list(room.nodes.values()), bonds, domains
+        self.nodes = [replace(node, domain=domains.get(name, name)) for name, node in room.usable.items()]
         self.names = [node.name for node in self.nodes]
         self.able = frozenset(name for name in self.names if paired is None or name in paired)
-        self.found = spare_capacity.inseparable(list(room.vms.values()), bonds, self.names)
+        self.found = inseparable(map(room.vm, room.sizes), bonds)
 
     def most(self, memory: int, vcpus: int) -> tuple[int, int]:
         """Return how many more VMs with one disk fit: after the loss of any one node, and without that reserve."""
-        vm = VmNeeds("new", memory + overhead(1), vcpus)
+        vm = VmGroup(("new",), NOWHERE, memory + overhead(1), vcpus, among=self.able)
         if self.paired is not None and len(self.able) < 2:
             return 0, 0
         plain = self.search(vm, self.nodes, self.bound(vm, self.nodes))
@@ -84,16 +74,20 @@ class Free:
                 most = self.search(vm, rest, most - 1)
         return most, plain
 
-    def with_pairs(self, vm: VmNeeds, most: int) -> int:
+    def with_pairs(self, vm: VmGroup, most: int) -> int:
         """Return how many, up to `most`, get a pair whose second node has room after the loss of the first."""
-        failovers = Failovers(self.room)
-        return next((count for count in range(most) if not failovers.add(vm, sorted(self.able))), most)
+        failover, pairs, usable = PairFailover(self.nodes), moves.pairs(self.room.cib), self.room.usable.keys()
+        for name in self.room.sizes:
+            pair = pairs.get(name, set()) & usable
+            if (first := self.room.places.get(name) or min(pair, default="")) in usable:
+                failover.take(self.room.vm(name), first, pair - {first})
+        return next((count for count in range(most) if not add_pair(failover, vm, sorted(self.able))), most)
 
-    def bound(self, vm: VmNeeds, nodes: list[NodeRoom]) -> int:
+    def bound(self, vm: VmGroup, nodes: list[NodeSize]) -> int:
         """Return how many would fit on empty nodes."""
         return int(sum(min(node.memory // vm.memory, node.vcpus // vm.vcpus) for node in nodes))
 
-    def search(self, vm: VmNeeds, nodes: list[NodeRoom], most: int) -> int:
+    def search(self, vm: VmGroup, nodes: list[NodeSize], most: int) -> int:
         """Return the largest number up to `most` that fits."""
         least = 0
         while least < most:
@@ -101,8 +95,6 @@ class Free:
             least, most = (middle, most) if self.fits(vm, middle, nodes) else (least, middle - 1)
         return least
 
-    def fits(self, vm: VmNeeds, count: int, nodes: list[NodeRoom]) -> bool:
+    def fits(self, vm: VmGroup, count: int, nodes: list[NodeSize]) -> bool:
         """Whether all VMs and so many new ones fit on some nodes."""
-        new = [VmNeeds(f"{vm.name}{number}", vm.memory, vm.vcpus) for number in range(count)]
-        found = [*self.found, *(Inseparable([one], self.able) for one in new)]
-        return not spare_capacity.homeless(found, nodes, self.bonds, self.domains)
+        return not homeless([*self.found, *[vm] * count], nodes)

@@ -7,9 +7,6 @@ import logging
 import time
 from collections.abc import Callable
 
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import NodeRoom
-
 from cairn.models import Loss
 from cairn.server.cluster.news import pacemaker
 from cairn.server.cluster.news.pacemaker import Status
@@ -86,24 +83,15 @@ def simulate(status: Status, node: str) -> Loss:
 
 
 def estimate(room: Room, node: str) -> Loss:
-    """Put the largest VM first, each on the node with the most free memory, as Pacemaker does in simple cases."""
-    there = room.free if pacemaker.keeps_quorum(room.status.cib, node) else {}
-    left = {name: NodeRoom(name, one.memory, one.vcpus) for name, one in there.items() if name != node}
-    restarts, off, pinned = {}, [], moves.pins(room.status.cib)
-    for vm in sorted(room.guests.get(node, []), key=lambda one: (-one.memory, -one.vcpus, one.name)):
-        able = [one for one in left.values() if one.holds(vm) and (vm.among is None or one.name in vm.among)]
-        if able and vm.name not in pinned:
-            target = max(able, key=lambda one: one.memory)
-            target.take(vm)
-            restarts[vm.name] = target.name
-        else:
-            off.append(vm.name)
-    return summary(room, node, restarts, sorted(off))
+    """Ask the model that balancing uses, which does what Pacemaker does in simple cases."""
+    targets = {vm: to for group, to in room.failover.restarts(frozenset([node])) for vm in group.names}
+    restarts = {vm: to for vm, to in targets.items() if to} if pacemaker.keeps_quorum(room.cib, node) else {}
+    return summary(room, node, restarts, sorted(targets.keys() - restarts.keys()))
 
 
 def summary(room: Room, node: str, restarts: dict[str, str], off: list[str]) -> Loss:
     """Return the answer, with the memory that VMs have now and could have then."""
-    there = sum(one.memory for name, one in room.nodes.items() if name != node)
+    there = sum(one.memory for name, one in room.usable.items() if name != node)
     restarts = {vm: to for vm, to in restarts.items() if vm not in room.leaving}
     off = [vm for vm in off if vm not in room.leaving]
     return Loss(node=node, restarts=restarts, off=off, wanted=room.wanted, there=there)

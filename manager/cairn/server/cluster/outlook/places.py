@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import fits
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves, sleep
 from ansible_collections.cairn.hci.plugins.module_utils.units import natural
 
@@ -32,7 +33,7 @@ class Places:
             elif why := next(self.why_not(node), ""):
                 yield Place(node=node, possible=False, text=why)
             else:
-                yield Place(node=node, possible=True, text=f"{size(self.room.free[node].memory)} free")
+                yield Place(node=node, possible=True, text=f"{size(self.room.free(node).memory)} free")
 
     def next(self, node: str, loss: Loss | None) -> str:
         """Say what happens to the VM if its node is lost."""
@@ -43,11 +44,11 @@ class Places:
 
     def why_not(self, node: str) -> Iterator[str]:
         """Yield the reasons why the VM can't run on a node."""
-        name, needs = self.vm.name, self.room.vms.get(self.vm.name)
-        if needs is None:
+        name, needs = self.vm.name, self.room.vm(self.vm.name)
+        if name not in self.room.sizes:
             yield "The inventory binds it to its node (vm_node), or leaves it to you (vm_ha: false)"
             return
-        if node not in self.room.free:
+        if node not in self.room.usable:
             reason = self.unusable(node)
             yield f"{reason}. {name} returns afterwards" if self.vm.home == node else reason
             return
@@ -60,8 +61,7 @@ class Places:
                 f"Only {names(sorted(needs.among))} may run it"
             )
         yield from obstacles(self.known, name, node, self.room.places)
-        if not self.room.free[node].holds(needs):
-            left = self.room.free[node]
+        if not fits(needs, left := self.room.free(node)):
             yield (
                 f"Has only {size(max(left.memory, 0))} free"
                 if left.memory < needs.memory

@@ -7,9 +7,8 @@ from collections import Counter
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.balance import pairs
-from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import VmGroup
 from ansible_collections.cairn.hci.plugins.module_utils.balance.pairs import PairedGroup, PairPlanner, Space
-from ansible_collections.cairn.hci.plugins.module_utils.balance.rooms import ApartLabel, NodeSize
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import ApartLabel, NodeSize, VmGroup
 
 DOMAINS = {"n0": "east", "n1": "east", "n2": "west", "n3": "west"}
 MEMORY, FREE = 40, 50

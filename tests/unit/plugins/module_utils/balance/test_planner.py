@@ -10,11 +10,11 @@ from itertools import product
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.balance.cluster import Failover, VmGroup, failures
 from ansible_collections.cairn.hci.plugins.module_utils.balance.imbalance import Imbalance
 from ansible_collections.cairn.hci.plugins.module_utils.balance.placement import choose_nodes
 from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import NOTICEABLE, balancing_moves, largest
-from ansible_collections.cairn.hci.plugins.module_utils.balance.rooms import ApartLabel, NodeSize
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.failover import Failover, failures
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import ApartLabel, NodeSize, VmGroup
 
 
 def nodes(*memories: int, racks: str = "") -> list[NodeSize]:

@@ -24,7 +24,7 @@ VMS = {"web1": "node1", "web2": "node2", "db1": "node2"}
 def cib(
     vms: Iterable[str], *, memory: int = 1024, only: dict[str, list[str]] | None = None, older: str | None = None
 ) -> ET.Element:
-    """Three nodes with 4096 MiB each, and these VMs, which can't move to the node `older` while they run."""
+    """Three nodes of 4096 MiB and 8 vcpus, and these VMs, which can't move to the node `older` while they run."""
     root = ET.Element("cib", {"have-quorum": "1", "dc-uuid": "1"})
     configuration = ET.SubElement(root, "configuration")
     entries, resources, constraints = (
@@ -33,13 +33,15 @@ def cib(
     for number, name in enumerate(NODES, 1):
         text = (
             f'<node id="{number}" uname="{name}"><utilization id="u{number}">'
-            f'<nvpair id="m{number}" name="memory" value="4096"/></utilization></node>'
+            f'<nvpair id="m{number}" name="memory" value="4096"/>'
+            f'<nvpair id="v{number}" name="vcpus" value="8"/></utilization></node>'
         )
         entries.append(ET.fromstring(text))
     for name in vms:
         text = (
             f'<primitive id="vm-{name}"><utilization id="u-{name}">'
-            f'<nvpair id="m-{name}" name="memory" value="{memory}"/></utilization></primitive>'
+            f'<nvpair id="m-{name}" name="memory" value="{memory}"/>'
+            f'<nvpair id="v-{name}" name="vcpus" value="1"/></utilization></primitive>'
         )
         resources.append(ET.fromstring(text))
     for name, nodes in (only or {}).items():

@@ -8,7 +8,8 @@ import subprocess
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.health.pacemaker import ha_problems
 from ansible_collections.cairn.hci.plugins.module_utils.look import pacemaker
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.capacity import Capacity
 from ansible_collections.cairn.hci.plugins.plugin_utils.reports.status import status
 
 from .conftest import Build, Show
@@ -51,4 +52,4 @@ def test_it_is_reported_with_its_remedy(cluster: Cluster, command: str, words: s
 @pytest.mark.usefixtures("cluster")
 def test_a_ban_is_why_a_vm_cannot_move() -> None:
     enter("crm_resource -r vm-web1 --ban -N node2")
-    assert "crm_resource -r vm-web1 --clear" in moves.why_not(cli.query(), {}, "web1", ["node2"])
+    assert "crm_resource -r vm-web1 --clear" in Capacity(cli.query()).why_not("web1", ["node2"])

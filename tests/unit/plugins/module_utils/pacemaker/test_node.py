@@ -171,7 +171,7 @@ def test_a_remote_node_has_no_vote() -> None:
         (
             cib(VMS, memory=2048),
             {"web1": None},
-            ["web1 can't leave node1: it needs 2048 MiB, but node2 has 0 MiB, node3 has 4096 MiB left."],
+            ["web1 can't leave node1: it needs 2048 MiB and 1 vcpus, but node2 has 0 MiB and 6 vcpus left."],
         ),
         (
             cib(VMS),
@@ -192,7 +192,6 @@ def test_what_of_the_vms_blocks(made: ET.Element, after: dict[str, str | None], 
     state = nodes(node1={"standby": True})
     if "2048 MiB" in "".join(sentences):
         state["node3"] = {"online": True, "maintenance": True}
-        sentences = ["web1 can't leave node1: it needs 2048 MiB, but node2 has 0 MiB left."]
     assert list(drain.vm_blockers("node1", made, state, running, then)) == sentences
 
 

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import NodeLoad
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import balance, cib_migrations, migration, moves, node
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations, migration, moves, node
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.capacity import Capacity
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import ALWAYS, merge
 from ansible_collections.cairn.hci.plugins.module_utils.resource import converge
 
@@ -56,5 +57,5 @@ def test_the_pin_only_moves_when_the_guest_has(cluster):
 
 def test_a_balance_leaves_it_where_it_is(cluster):
     loads = {name: NodeLoad(0, {}) for name in ("node1", "node2", "node3")}
-    groups = {group.names: group.among for group in balance.vm_groups(cluster.cib, cluster.at, loads)}
+    groups = {group.names: group.among for group in Capacity(cluster.cib).groups(cluster.at, loads)}
     assert groups == {("db1",): {"node2"}, ("web1",): None}
