@@ -27,14 +27,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.health.etcd import etcd_
 from ansible_collections.cairn.hci.plugins.module_utils.health.pools import pool_cells, pool_problems, seen_pools
 from ansible_collections.cairn.hci.plugins.module_utils.health.work import work_problems
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import is_arriving
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import (
-    binding,
-    connect,
-    explained,
-    unless_gone,
-)
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import connect, explained, unless_gone
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.migration_progress import progress_line
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import Guest
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.state import state_of
 from ansible_collections.cairn.hci.plugins.module_utils.look.health import interrupted_work
 from ansible_collections.cairn.hci.plugins.module_utils.look.pacemaker import state
 from ansible_collections.cairn.hci.plugins.module_utils.look.pools import rooms
@@ -91,11 +86,12 @@ def domains_of(node: str) -> list[Object]:
     with closing(connect(uri_of(node), CONNECT_SECONDS)) as connection, explained(f"domains of {node}"):
         for domain in connection.listAllDomains():
             with unless_gone():
-                power = Guest(domain).power()
-                if not (power == "paused" and is_arriving(domain)):
-                    vcpus = domain.vcpusFlags(binding().VIR_DOMAIN_AFFECT_CURRENT)
-                    size = {"vcpus": vcpus, "memory": domain.maxMemory() * 1024}
-                    found.append({"name": domain.name(), "state": power, "node": node, **size})
+                one = state_of(domain)
+                if not (one.power == "paused" and is_arriving(domain)):
+                    word = one.power if one.power in ("paused", "stopped") else "running"
+                    found.append(
+                        {"name": one.name, "state": word, "node": node, "vcpus": one.vcpus, "memory": one.memory}
+                    )
     return found
 
 

@@ -30,6 +30,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import 
 )
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import hardware_of
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.monitors import standing_still
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.state import state_of
 from ansible_collections.cairn.hci.plugins.module_utils.node.system import read_text
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import BRIDGE
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -97,19 +98,18 @@ def secret_digests(connection: Any) -> Iterator[tuple[str, str]]:
 
 def domain(found: Any) -> Object:
     """One domain, with its memory in bytes. While it moves, two nodes have it, and it is paused on one of them."""
-    state, maximum, _memory, vcpus, _time = found.info()
+    state = state_of(found)
     tree = ElementTree.fromstring(found.XMLDesc())
     stored = next_definition(found)
-    paused = state == libvirt_connection.binding().VIR_DOMAIN_PAUSED
     return {
-        "name": found.name(),
-        "uuid": found.UUIDString(),
-        "memory": maximum * 1024,
-        "vcpus": vcpus,
-        "active": bool(found.isActive()),
+        "name": state.name,
+        "uuid": state.uuid,
+        "memory": state.memory,
+        "vcpus": state.vcpus,
+        "active": state.power != "stopped",
         "transient": not found.isPersistent(),
-        "paused": paused,
-        "disk_fails": paused and disk_fails(found.connect(), found.name()),
+        "paused": state.power == "paused",
+        "disk_fails": state.disk_fails,
         "isolated": is_isolated(tree),
         "bridges": bridges(tree),
         "macs": macs(tree),
@@ -148,16 +148,6 @@ def cpus_and_memory(tree: ElementTree.Element) -> Object | None:
         return {"vcpus": int(vcpu.get("current") or vcpu.text or ""), "memory": int(memory.text or "") * 1024}
     except ValueError:
         return None
-
-
-def disk_fails(connection: Any, name: str) -> bool:
-    """Whether QEMU has paused a domain because of its disk. One that migrates may be gone meanwhile."""
-    libvirt = libvirt_connection.binding()
-    try:
-        state, reason = connection.lookupByName(name).state()
-    except libvirt.libvirtError:
-        return False
-    return bool(state == libvirt.VIR_DOMAIN_PAUSED and reason == libvirt.VIR_DOMAIN_PAUSED_IOERROR)
 
 
 def macs(tree: ElementTree.Element) -> list[str]:

@@ -16,6 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt import report as
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.certificate import TlsCertificate
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import connect, explained, unless_gone
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.monitors import standing_still
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.state import state_of
 from ansible_collections.cairn.hci.plugins.module_utils.look import pools
 from ansible_collections.cairn.hci.plugins.module_utils.look.ceph import can_ask, query_ceph
 from ansible_collections.cairn.hci.plugins.module_utils.look.etcd import query_etcd
@@ -31,9 +32,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph, open_store
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
-
-# By virDomainState.
-POWERS = {3: "paused", 6: "crashed", 7: "suspended"}
 
 
 def glance() -> Object:
@@ -61,18 +59,16 @@ def listed(resource: Resource, names: list[str] | None) -> list[Object]:
 
 
 def domains(params: Object) -> list[Object]:
-    """Return what the rules need to know of each domain. Its XML is not read, which would wait for its QEMU."""
+    """Return what the rules need to know of each domain."""
     found = []
     with closing(connect(params["uri"])) as connection, explained("list of domains"):
         still = standing_still(connection)
         for domain in connection.listAllDomains():
             with unless_gone():
-                name, (state, _maximum, memory, vcpus, _time) = domain.name(), domain.info()
-                power = POWERS.get(state, "running") if domain.isActive() else "stopped"
-                disk_fails = power == "paused" and libvirt_report.disk_fails(connection, name)
+                one = state_of(domain)
                 found.append(
-                    {"name": name, "uuid": domain.UUIDString(), "power": power, "memory": format_size(memory * 1024)}
-                    | {"vcpus": vcpus, "disk_fails": disk_fails, "stands_still": name in still}
+                    {"name": one.name, "uuid": one.uuid, "power": one.power, "memory": format_size(one.current_memory)}
+                    | {"vcpus": one.vcpus, "disk_fails": one.disk_fails, "stands_still": one.name in still}
                 )
     return sorted(found, key=lambda one: one["name"])
 

@@ -228,9 +228,15 @@ def nodes(shown: ET.Element) -> dict[str, Object]:
     return found
 
 
+def fencings(shown: ET.Element) -> list[dict[str, str]]:
+    """Return the fencings that have succeeded, as crm_mon describes them."""
+    done = shown.iterfind("fence_history/fence_event[@status='success']")
+    return [one.attrib for one in done if one.get("action") != "on"]
+
+
 def last_fenced(shown: ET.Element) -> dict[str, str]:
     """Return when each node was last fenced, to the second. Pacemaker forgets that when the whole cluster stops."""
-    done = [one for one in shown.iterfind("fence_history/fence_event[@status='success']") if one.get("action") != "on"]
+    done = fencings(shown)
     return dict(sorted((one.get("target", ""), re.sub(r"\.\d+", "", one.get("completed", ""))) for one in done))
 
 

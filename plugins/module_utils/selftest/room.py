@@ -11,8 +11,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from math import inf
 
-from ansible_collections.cairn.hci.plugins.module_utils.ha.state import read_state
 from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import Size, fits, in_words
+from ansible_collections.cairn.hci.plugins.module_utils.ha.state import read_state
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves

@@ -14,6 +14,7 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.basics import rados, rbd, read_only_image
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import our_pools
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.trash import trash_keys, trash_of
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.watch.ceph import connect
 from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher, pause
 
@@ -29,8 +30,8 @@ def snapshots(watcher: Watcher, bell: threading.Event) -> None:
     """Report which disks there are, and the snapshots of each whose header has changed."""
     while True:
         if watcher.ceph:
-            with suppress(rados.Error, rbd.Error), connect() as cluster:
-                Images(watcher, cluster).watch(bell)
+            with suppress(ResourceError, rados.Error, rbd.Error), connect() as cluster:
+                Images(watcher, cluster.rados).watch(bell)
         pause(bell, 2 if watcher.ceph else 3600)
 
 

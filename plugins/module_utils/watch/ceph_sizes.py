@@ -13,6 +13,7 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import rados, rbd, read_only_image
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import our_pools
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.watch.ceph import connect
 from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher, pause
 
@@ -24,8 +25,8 @@ def disks(watcher: Watcher, bell: threading.Event) -> None:
     """Report the size of each image and the bytes that it occupies, with long pauses."""
     while True:
         if watcher.ceph:
-            with suppress(rados.Error, rbd.Error), connect() as cluster:
-                for name, sizes in images(cluster):
+            with suppress(ResourceError, rados.Error, rbd.Error), connect() as cluster:
+                for name, sizes in images(cluster.rados):
                     watcher.say(images={name: sizes})
             time.sleep(ROUND)
         else:

@@ -40,4 +40,4 @@ def follow(watcher: Watcher, bell: threading.Event, store: Store) -> None:
         if found != told:
             watcher.say(**found)
         # New orders may mean that another node has spoken meanwhile.
-        told = None if pause(bell, 1 if watcher.every < 10 else watcher.every) else found
+        told = None if pause(bell, watcher.pace) else found

@@ -9,8 +9,6 @@ import threading
 import time
 from contextlib import suppress
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup import records
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt import registry
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import TRASHED
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored import table
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored.pool import StoredPool
@@ -18,9 +16,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Resource
 from ansible_collections.cairn.hci.plugins.module_utils.store import etcd_report
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph, home_pool, open_store
+from ansible_collections.cairn.hci.plugins.module_utils.watch.records import Records
 from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher, pause
 
-TABLES = {"registry": registry.OBJECT, "backups": records.OBJECT}
 # Between two questions to all members, each of which takes a new connection.
 MEMBERS_SECONDS = 5
 
@@ -42,38 +40,32 @@ def contents(watcher: Watcher, bell: threading.Event) -> None:
             with suppress(ResourceError), open_store() as store:
                 while store and watcher.cluster:
                     reader.look(store)
-                    pause(bell, 1 if watcher.every < 10 else watcher.every)
+                    pause(bell, watcher.pace)
             time.sleep(2)
         else:
             # Another node speaks meanwhile.
-            reader.revisions.clear()
+            reader.forget()
             pause(bell, 3600)
 
 
 class Reader:
-    """Reads a table only when its revision has changed."""
+    """Reads the records, and the stored volumes when the revision of their table has changed."""
 
     def __init__(self, watcher: Watcher) -> None:
-        self.watcher = watcher
-        self.revisions: dict[str, int] = {}
-        self.texts: dict[str, dict[str, str]] = {}
+        self.watcher, self.records = watcher, Records(watcher, ("registry", "backups"))
+        self.revision: int | None = None
+
+    def forget(self) -> None:
+        """Report everything at the next look."""
+        self.records.forget()
+        self.revision = None
 
     def look(self, store: Store) -> None:
-        """Report all that has changed since the last look."""
-        for kind, name in (*TABLES.items(), ("volumes", table.TABLE)):
-            if (revision := store.revision(name)) != self.revisions.get(name):
-                self.tell_volumes() if kind == "volumes" else self.tell_records(kind, store.entries(name))
-                self.revisions[name] = revision
-
-    def tell_records(self, kind: str, texts: dict[str, str]) -> None:
-        """Report the records that differ; null for one that is gone."""
-        # In the registry, names with a slash are other things than definitions.
-        texts = {name: text for name, text in texts.items() if kind != "registry" or "/" not in name}
-        before, self.texts[kind] = self.texts.get(kind, {}), texts
-        is_first = TABLES[kind] not in self.revisions
-        news: dict[str, str | None] = dict.fromkeys(before.keys() - texts.keys())
-        news |= {name: text for name, text in texts.items() if is_first or before.get(name) != text}
-        self.watcher.say(**{kind: news})
+        """Report all that has changed since the last look. etcd has only one home."""
+        self.records.look("", store)
+        if (revision := store.revision(table.TABLE)) != self.revision:
+            self.tell_volumes()
+            self.revision = revision
 
     def tell_volumes(self) -> None:
         """Report the stored volumes and their trash, as for a pool in Ceph."""

@@ -12,6 +12,7 @@ import time
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import answer, pacemaker_status
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher, pause
 
 # Pacemaker writes a line for each change of the CIB, so the log's size tells when to ask.
@@ -57,8 +58,7 @@ def fencings(watcher: Watcher, _bell: threading.Event) -> None:
     while MEMBERS_CHANGED.wait():
         time.sleep(SETTLE)
         MEMBERS_CHANGED.clear()
-        done = pacemaker_status(60).iterfind("fence_history/fence_event[@status='success']")
-        watcher.say(fencings=[one.attrib for one in done if one.get("action") != "on"])
+        watcher.say(fencings=cli.fencings(pacemaker_status(60)))
 
 
 def children() -> float:

@@ -65,6 +65,11 @@ class Watcher:
         return float(self.orders["every"])
 
     @property
+    def pace(self) -> float:
+        """Seconds between looks for changes: one while somebody watches."""
+        return 1 if self.every < 10 else self.every
+
+    @property
     def cluster(self) -> bool:
         """Whether this node reports about the whole cluster."""
         return bool(self.orders["cluster"])

@@ -259,7 +259,7 @@ def test_the_manager_hears_of_each_change_once(site: Site) -> None:
     reader = Reader(watcher)
     site.store.put("cairn.vms", {"web1": "<domain/>", "cpu/node1": "<cpu/>"})
     reader.look(site.store)
-    assert (told[0], told[2]["disks"]) == ({"registry": {"web1": "<domain/>"}}, [f"vms/{VARIABLES}"])
+    assert (told[0], told[1]["disks"]) == ({"registry": {"web1": "<domain/>"}}, [f"vms/{VARIABLES}"])
     told.clear()
     reader.look(site.store)
     site.store.put("cairn.vms", {"db1": "<domain/>"}, ["web1"])

@@ -12,7 +12,7 @@ from tests.unit.store import Cluster
 def test_only_news_are_told(monkeypatch):
     cluster, told = Cluster(monkeypatch), []
     watcher = SimpleNamespace(
-        cluster=True, every=3, say=lambda claims, interrupted: told.append([one["vms"] for one in claims])
+        cluster=True, pace=1, say=lambda claims, interrupted: told.append([one["vms"] for one in claims])
     )
     steps = [
         lambda: cluster.other("a", {"web1": "backup"}),

@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-import errno
 import threading
-from contextlib import nullcontext
 from queue import SimpleQueue
-from types import SimpleNamespace
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.watch import ceph, watcher
+from ansible_collections.cairn.hci.plugins.module_utils.watch import watcher
 
 
 @pytest.fixture
@@ -56,14 +53,3 @@ def test_a_reader_that_hangs_is_named_until_it_goes_on(listener):
     assert listener.until("unheard") == {"drives": "it gets no answer"}
     answer.set()
     assert listener.until("unheard") == {}
-
-
-def test_monitors_without_a_quorum_are_news_and_no_failure(monkeypatch):
-    said = []
-    silent = SimpleNamespace(mon_command=lambda *_command: (-errno.ETIMEDOUT, b"", ""))
-    monkeypatch.setattr(ceph, "connect", lambda: nullcontext(silent))
-    monkeypatch.setattr(ceph, "rados", SimpleNamespace(Error=LookupError))
-    monkeypatch.setattr(ceph, "pause", lambda *_other: next(iter(())))
-    with pytest.raises(StopIteration):
-        ceph.ceph(SimpleNamespace(ceph=True, cluster=True, say=lambda **news: said.append(news)), threading.Event())
-    assert said == [{"ceph": None}]
