@@ -18,8 +18,9 @@ from pathlib import Path
 from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils import library
-from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import Size, fits, in_words
+from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import fits, in_words
 from ansible_collections.cairn.hci.plugins.module_utils.command import output, run, wait
+from ansible_collections.cairn.hci.plugins.module_utils.ha.room import needed_by, read_rooms
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import cpu, registry
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import connect, explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.domain import capabilities_of
@@ -30,9 +31,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations import custod
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import IN, OUT, Move, Stage
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.capacity import Capacity
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import mebibytes
 from ansible_collections.cairn.hci.plugins.module_utils.pools.copying import unfinished
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.pool import whole_extents
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HARDWARE, split
@@ -42,7 +40,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.relocation.ticket import
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Store
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import TIMEOUT_SECONDS, home_pool, options_here
-from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, format_size, human
+from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, human
 
 PROGRAM = Path("/usr/local/lib/cairn/receive.py")
 GATE_SECONDS = 60
@@ -82,13 +80,12 @@ class Arrival:
 
     def node_faults(self) -> Iterator[str]:
         """Yield why this node can't run the guest now."""
-        node, shown = os.uname().nodename, cli.monitor()
-        state = cli.nodes(shown).get(node, {})
-        if not (PROGRAM.exists() and moves.takes_vms(state)):
-            yield f"it is {moves.why_unusable(state)}" if PROGRAM.exists() else "it is out of date; run site.yml"
+        node = os.uname().nodename
+        room = read_rooms([node])[node]
+        if room.obstacle or not PROGRAM.exists():
+            yield f"it is {room.obstacle}" if PROGRAM.exists() else "it is out of date; run site.yml"
             return
-        needed = Size(mebibytes(self.spec) * MIB, self.spec["vcpus"])
-        left = Capacity(cli.configuration(), moves.vms(cli.resources(shown))).free(node)
+        needed, left = needed_by(self.spec), room.free
         if not fits(needed, left):
             yield f"the VM needs {in_words(needed)}, and the node has {in_words(left)} left; make room"
         with closing(connect(LOCAL)) as connection, explained(self.vm):

@@ -12,11 +12,10 @@ from collections.abc import Iterator, Mapping
 from math import inf
 
 from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import Size, fits, in_words
+from ansible_collections.cairn.hci.plugins.module_utils.ha.room import Room, read_rooms
 from ansible_collections.cairn.hci.plugins.module_utils.ha.state import read_state
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import explained
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.capacity import Capacity
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.guests import MEMORY, NICS, Guests
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import Fault, failed, held
@@ -29,12 +28,12 @@ NEEDED = Size(2 * (parse_size(MEMORY) + overhead(1)) // MIB * MIB, 2)
 SHARED_BYTES, GUEST_BYTES = 512 * MIB, 32 * MIB
 
 
-def why_no_guest(state: Object, left: Size) -> str:
-    """Return why a node can't take guests, from its state and free capacity in Pacemaker; empty if it can. Pure."""
-    if not moves.takes_vms(state):
-        return f"It is {moves.why_unusable(state)}."
-    if not fits(NEEDED, left):
-        return f"It has no room: guests need {in_words(NEEDED)}, but {in_words(left)} are left."
+def why_no_guest(room: Room) -> str:
+    """Return why a node can't take guests; empty if it can. Pure."""
+    if room.obstacle:
+        return f"It is {room.obstacle}."
+    if not fits(NEEDED, room.free):
+        return f"It has no room: guests need {in_words(NEEDED)}, but {in_words(room.free)} are left."
     return ""
 
 
@@ -48,12 +47,8 @@ def free_memory(guests: Guests, node: str) -> Size:
 def unusable_nodes(guests: Guests) -> dict[str, str]:
     """Return the nodes that get no guests, each with the reason."""
     nodes = guests.plan["nodes"]
-    if guests.plan["ha"]:
-        cib, shown = cli.query(), cli.monitor()
-        states, capacity = cli.nodes(shown), Capacity(cib, moves.vms(cli.resources(shown)))
-        found = {node: why_no_guest(states.get(node, {}), capacity.free(node)) for node in nodes}
-    else:
-        found = {node: why_no_guest({"online": True}, free_memory(guests, node)) for node in nodes}
+    rooms = read_rooms(nodes) if guests.plan["ha"] else {node: Room(free_memory(guests, node)) for node in nodes}
+    found = {node: why_no_guest(room) for node, room in rooms.items()}
     having = {node for one in guests.plan["pools"].values() for node in one["nodes"]}
     found |= {node: "It has no pool." for node in nodes if guests.plan["main_pool"] and node not in having}
     return {node: why for node, why in found.items() if why}

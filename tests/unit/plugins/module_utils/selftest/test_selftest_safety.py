@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 from types import SimpleNamespace
+from xml.etree import ElementTree as ET
 
 import libvirt
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.ha.room import read_rooms
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import new_uuid
 from ansible_collections.cairn.hci.plugins.module_utils.operations import identities, records
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.selftest import failover, probe
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.cleanup import own_images, remove_records
@@ -77,8 +80,15 @@ def test_only_logs_with_the_mark_are_removed(tmp_path):
         ({"maintenance": True}, {}, "It is in maintenance mode."),
     ],
 )
-def test_a_guest_needs_room(state, left, words):
-    why = why_no_guest({"online": True} | state, left)
+def test_a_guest_needs_room(state, left, words, monkeypatch):
+    pairs = "".join(f'<nvpair name="{name}" value="{value}"/>' for name, value in left.items())
+    nodes = f'<nodes><node uname="node1"><utilization>{pairs}</utilization></node></nodes>'
+    monkeypatch.setattr(
+        cli, "configuration", lambda: ET.fromstring(f"<cib><configuration>{nodes}</configuration></cib>")
+    )
+    monkeypatch.setattr(cli, "monitor", lambda: ET.Element("shown"))
+    monkeypatch.setattr(cli, "nodes", lambda _shown: {"node1": {"online": True} | state})
+    why = why_no_guest(read_rooms(["node1"])["node1"])
     assert why.startswith(words)
     assert bool(why) == bool(words)
 
