@@ -96,6 +96,36 @@ MAY_USE_CEPH = (
     "module_utils/steps/secure_boot_certificates.py",
 )
 
+# The files that may import pacemaker/. All others ask ha/ where a VM runs, and to start, stop or move it.
+PACEMAKER_ITSELF = (
+    "module_utils/pacemaker/*",
+    "module_utils/ha/*",
+    # The service that makes the migrations for it, and the readers of its state.
+    *(f"module_utils/migrate/{name}.py" for name in ("holds", "mover", "service", "turns")),
+    "*/pacemaker.py",
+    # The modules whose work is in that package.
+    *(f"modules/{name}.py" for name in ("balance_info", "cib", "cluster_node*", "vm", "vm_power")),
+    *(f"{kind}/{name}.py" for kind in ("modules", "action") for name in ("migration", "settle")),
+    *(f"module_utils/steps/{name}.py" for name in ("vm_receive", "vm_steps")),
+)
+# Membership, fencing, sleeping nodes, and the addresses of services.
+PACEMAKER_FOR_NODES = (
+    *(f"module_utils/{name}.py" for name in ("command_line/ceph", "command_line/show", "look/health", "look/node")),
+    *(f"module_utils/{name}.py" for name in ("schedule/job", "schedule/switch", "selftest/bmc", "services/cib")),
+    *(f"plugin_utils/{name}.py" for name in ("planning/preflight", "selftest/plan")),
+    *(f"cairn/server/cluster/{name}.py" for name in ("outlook/places", "picture/nodes", "picture/problems")),
+    "filter/ha.py",
+)
+PACEMAKER_FOR_VMS = {
+    "module_utils/schedule/move.py",
+    "module_utils/schedule/need.py",
+    "module_utils/selftest/failover.py",
+    "module_utils/selftest/guests.py",
+    "plugin_utils/reports/status.py",
+}
+# What the files for nodes may not name.
+PACEMAKERS_VMS = re.compile(r"\b(resource_id|vm_of|moves\.(vms|running_on)|cli\.resources|where_running)\(")
+
 
 def folder(path: Path) -> str:
     """Return the folder of a file or package, relative to plugins/. The files that know all pools are above them."""
@@ -136,6 +166,16 @@ def test_only_code_about_ceph_uses_it() -> None:
     users = [str(path.relative_to(top)) for path, top in files if CEPH.search(path.read_text())]
     assert [name for name in users if not any(fnmatch(name, pattern) for pattern in MAY_USE_CEPH)] == []
     assert [pattern for pattern in MAY_USE_CEPH if not any(fnmatch(name, pattern) for name in users)] == []
+
+
+def test_five_files_know_that_pacemaker_runs_the_vms() -> None:
+    files = [(path, top) for top in (PLUGINS, ROOT / "manager") for path in top.rglob("*.py")]
+    texts = {str(path.relative_to(top)): path.read_text() for path, top in files}
+    users = {name for name, text in texts.items() if f"{PACKAGE}module_utils.pacemaker" in text}
+    outside = {name for name in users if not any(fnmatch(name, pattern) for pattern in PACEMAKER_ITSELF)}
+    assert outside == {*PACEMAKER_FOR_NODES, *PACEMAKER_FOR_VMS}
+    assert [name for name in PACEMAKER_FOR_NODES if PACEMAKERS_VMS.search(texts[name])] == []
+    assert len(PACEMAKER_FOR_VMS) <= 5
 
 
 def needed(path: Path, found: set[str]) -> set[str]:

@@ -8,10 +8,10 @@ Private to the collection.
 
 from __future__ import annotations
 
-import os
 from collections.abc import Callable, Iterator
 from contextlib import closing, suppress
 
+from ansible_collections.cairn.hci.plugins.module_utils.ha.state import is_installed
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import report as libvirt_report
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.certificate import TlsCertificate
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import connect, explained, unless_gone
@@ -26,7 +26,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.look.pacemaker import de
 from ansible_collections.cairn.hci.plugins.module_utils.network import evpn, protection
 from ansible_collections.cairn.hci.plugins.module_utils.node import causes, system
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claims, stamps
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.report import ROOT, alive
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, read_current
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent
@@ -146,7 +145,7 @@ def known(asked: Object) -> Object:
         except Exception as error:  # Whatever a broken part answers, the others are still worth showing.
             found["errors"][part] = str(error)
     # A node without a quorum doesn't know the state of the cluster.
-    if "ha" not in found and asked["pacemaker"] and os.path.exists(cli.SETTINGS):
+    if "ha" not in found and asked["pacemaker"] and is_installed():
         found["errors"].setdefault("ha", "Pacemaker does not run.")
     knows = found["ha"]["quorum"] if "ha" in found else True
     return found | {"complete": knows and store in found and not found["errors"]}

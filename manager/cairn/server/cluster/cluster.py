@@ -44,7 +44,6 @@ from cairn.server.cluster.outlook import capacity
 from cairn.server.cluster.outlook.affinity import domains, strict
 from cairn.server.cluster.outlook.losses import Losses
 from cairn.server.cluster.outlook.places import Places
-from cairn.server.cluster.outlook.room import Room
 from cairn.server.cluster.picture.assemble import assemble
 from cairn.server.cluster.picture.incidents import Incidents
 from cairn.server.cluster.picture.ledger import Ledger
@@ -244,7 +243,7 @@ class Cluster:
 
     def capacity(self, memory: int, vcpus: int) -> Capacity:
         """Return how many more VMs of a size fit, with one disk each."""
-        known, room = self._watch.known, Room(self._pacemaker())
+        known, room = self._watch.known, self._pacemaker().outlook
         free = capacity.Free(room, strict(known), domains(known), capacity.nodes_for_pairs(known))
         most, plain = free.most(memory, vcpus)
         seconds = self._prometheus.value(FULL)

@@ -13,7 +13,6 @@ from cairn.server.cluster.outlook.affinity import domains, strict
 from cairn.server.cluster.outlook.capacity import Free, nodes_for_pairs
 from cairn.server.cluster.outlook.losses import Losses, estimate, simulate
 from cairn.server.cluster.outlook.places import Places
-from cairn.server.cluster.outlook.room import Room
 from cairn.server.cluster.picture.problems import problems
 
 from .conftest import Recording
@@ -32,7 +31,7 @@ def test_the_vms_of_a_lost_node_restart(healthy: Recording) -> None:
     assert found.restarts.keys() == {"web1", "web2"}
     assert set(found.restarts.values()) <= {"node1", "node2"}
     assert found.off == []
-    assert found.there == 2 * sum(node.memory for node in Room(healthy.pacemaker).usable.values()) // 3
+    assert found.there == 2 * sum(node.memory for node in healthy.pacemaker.outlook.usable.values()) // 3
     assert simulate(healthy.pacemaker, "node1").restarts == {}
 
 
@@ -52,13 +51,13 @@ def test_a_vm_that_is_being_stopped_needs_no_room(healthy):
     healthy.cib(lambda cib: cib.replace(f'{role}"Started"', f'{role}"Stopped"'))
     for node in healthy.pacemaker.nodes:
         assert simulate(healthy.pacemaker, node).off == []
-    assert estimate(Room(healthy.pacemaker), "node3").restarts.keys() == {"web2"}
+    assert estimate(healthy.pacemaker.outlook, "node3").restarts.keys() == {"web2"}
 
 
 def test_without_a_quorum_nothing_restarts(healthy: Recording) -> None:
     healthy.cib(away("node1"))
     assert simulate(healthy.pacemaker, "node3").off == ["web1", "web2"]
-    assert estimate(Room(healthy.pacemaker), "node3") == simulate(healthy.pacemaker, "node3")
+    assert estimate(healthy.pacemaker.outlook, "node3") == simulate(healthy.pacemaker, "node3")
 
 
 def test_the_estimates_for_all_nodes_read_the_cib_once(healthy: Recording, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -74,13 +73,13 @@ def test_the_estimates_for_all_nodes_read_the_cib_once(healthy: Recording, monke
 def test_the_estimate_is_like_pacemaker(healthy: Recording) -> None:
     sized(healthy, 10000)
     for node in ("node1", "node2", "node3"):
-        assert estimate(Room(healthy.pacemaker), node).off == simulate(healthy.pacemaker, node).off
+        assert estimate(healthy.pacemaker.outlook, node).off == simulate(healthy.pacemaker, node).off
 
 
 def test_the_estimate_chooses_the_emptiest_node_that_takes_vms(healthy):
-    assert estimate(Room(healthy.pacemaker), "node3").restarts["web1"] == "node1"
+    assert estimate(healthy.pacemaker.outlook, "node3").restarts["web1"] == "node1"
     healthy.cib(drained("node1"))
-    assert estimate(Room(healthy.pacemaker), "node3").restarts == {"web1": "node2", "web2": "node2"}
+    assert estimate(healthy.pacemaker.outlook, "node3").restarts == {"web1": "node2", "web2": "node2"}
 
 
 def places(cluster: Recording, vm: str) -> Iterator[tuple[bool, str]]:
@@ -133,7 +132,7 @@ def test_why_a_vm_may_not_run_somewhere(healthy: Recording) -> None:
 
 def most(cluster: Recording, memory: int, vcpus: int = 1) -> tuple[int, int]:
     known = cluster.known
-    return Free(Room(cluster.pacemaker), strict(known), domains(known), nodes_for_pairs(known)).most(memory, vcpus)
+    return Free(cluster.pacemaker.outlook, strict(known), domains(known), nodes_for_pairs(known)).most(memory, vcpus)
 
 
 def test_how_many_more_fit(healthy: Recording) -> None:

@@ -16,6 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.health.cluster import ju
 from ansible_collections.cairn.hci.plugins.module_utils.health.codes import CHECK, CODES
 from ansible_collections.cairn.hci.plugins.module_utils.health.pacemaker import level_problems
 from ansible_collections.cairn.hci.plugins.module_utils.look import health as look
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import fence_levels
 from ansible_collections.cairn.hci.plugins.module_utils.problem import PAST, Problem, mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Resource, ResourceError
@@ -174,7 +175,7 @@ def test_the_speaker_says_whether_it_has_waited(monkeypatch, healthy, busy, wait
 )
 def test_the_status_has_what_a_node_can_tell(monkeypatch, storage, ha, parts, complete) -> None:
     answer(monkeypatch, query_ceph=storage, describe_cluster=ha)
-    monkeypatch.setattr(look.cli, "SETTINGS", __file__)
+    monkeypatch.setattr(cli, "SETTINGS", __file__)
     found = look.known(ASKED)
     assert (found.keys() - {"errors", "complete"}, found["complete"]) == (parts, complete)
 

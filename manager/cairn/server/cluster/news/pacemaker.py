@@ -13,8 +13,9 @@ from xml.etree import ElementTree as ET
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import majority
 from ansible_collections.cairn.hci.plugins.module_utils.command import run
+from ansible_collections.cairn.hci.plugins.module_utils.ha.outlook import Outlook
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import vm_of
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id, vm_of
 
 # What the tools of Debian 12 and all later ones know.
 OLD = {"validate-with": "pacemaker-3.8", "crm_feature_set": "3.16.1"}
@@ -60,6 +61,15 @@ class Status:
     def vms(self) -> dict[str, Any]:
         """The resources that are VMs, by the VM's name."""
         return moves.vms(self.resources)
+
+    @cached_property
+    def outlook(self) -> Outlook:
+        """What follows from it for the VMs."""
+        return Outlook(self.cib, self.nodes, self.vms)
+
+    def has_failed(self, vm: str) -> bool:
+        """Whether it remembers a failure of a VM."""
+        return resource_id(vm) in self.failures
 
 
 def step(resource: Mapping[str, Any]) -> str:

@@ -16,13 +16,12 @@ from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import (
     inseparable,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.capacity.rooms import homeless
+from ansible_collections.cairn.hci.plugins.module_utils.ha.outlook import Outlook
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import DEFAULT_POOL, POOLS
 
 from cairn.server.cluster.news.known import Known
-from cairn.server.cluster.outlook.room import Room
 
 
 def nodes_for_pairs(known: Known) -> set[str] | None:
@@ -52,7 +51,7 @@ class Free:
     """The room in a cluster, with the VMs that it has."""
 
     def __init__(
-        self, room: Room, bonds: list[Affinity], domains: dict[str, str], paired: Set[str] | None = None
+        self, room: Outlook, bonds: list[Affinity], domains: dict[str, str], paired: Set[str] | None = None
     ) -> None:
         """If new VMs get a pair of nodes, `paired` has the nodes with their pool."""
         self.room, self.paired = room, paired
@@ -76,7 +75,7 @@ class Free:
 
     def with_pairs(self, vm: VmGroup, most: int) -> int:
         """Return how many, up to `most`, get a pair whose second node has room after the loss of the first."""
-        failover, pairs, usable = PairFailover(self.nodes), moves.pairs(self.room.cib), self.room.usable.keys()
+        failover, pairs, usable = PairFailover(self.nodes), self.room.pairs, self.room.usable.keys()
         for name in self.room.sizes:
             pair = pairs.get(name, set()) & usable
             if (first := self.room.places.get(name) or min(pair, default="")) in usable:

@@ -7,10 +7,11 @@ import logging
 import time
 from collections.abc import Callable
 
+from ansible_collections.cairn.hci.plugins.module_utils.ha.outlook import Outlook
+
 from cairn.models import Loss
 from cairn.server.cluster.news import pacemaker
 from cairn.server.cluster.news.pacemaker import Status
-from cairn.server.cluster.outlook.room import Room
 
 # After Pacemaker has worked on an answer, the manager rests for so many times as long.
 REST = 2
@@ -27,7 +28,6 @@ class Losses:
         self.known: dict[str, Loss] = {}
         self.status: Status | None = None
         self.news = asyncio.Event()
-        self._room: Room | None = None
 
     def learn(self, status: Status | None) -> None:
         """Take a new state of Pacemaker, if it matters."""
@@ -58,19 +58,12 @@ class Losses:
 
     def get(self, status: Status, node: str) -> Loss:
         """Return the newest answer, or an estimate while there is none."""
-        return self.known.get(node) or estimate(self.room(status), node)
-
-    def room(self, status: Status) -> Room:
-        """Return the room of a state. A page asks for each node, and the CIB is read once for all."""
-        room = self._room
-        if room is None or room.status is not status:
-            room = self._room = Room(status)
-        return room
+        return self.known.get(node) or estimate(status.outlook, node)
 
 
 def simulate(status: Status, node: str) -> Loss:
     """Ask Pacemaker."""
-    room = Room(status)
+    room = status.outlook
     actions = pacemaker.without(status.cib, node)
     restarts, off = {}, []
     for vm, place in sorted(room.places.items()):
@@ -82,14 +75,14 @@ def simulate(status: Status, node: str) -> Loss:
     return summary(room, node, restarts, off)
 
 
-def estimate(room: Room, node: str) -> Loss:
+def estimate(room: Outlook, node: str) -> Loss:
     """Ask the model that balancing uses, which does what Pacemaker does in simple cases."""
     targets = {vm: to for group, to in room.failover.restarts(frozenset([node])) for vm in group.names}
     restarts = {vm: to for vm, to in targets.items() if to} if pacemaker.keeps_quorum(room.cib, node) else {}
     return summary(room, node, restarts, sorted(targets.keys() - restarts.keys()))
 
 
-def summary(room: Room, node: str, restarts: dict[str, str], off: list[str]) -> Loss:
+def summary(room: Outlook, node: str, restarts: dict[str, str], off: list[str]) -> Loss:
     """Return the answer, with the memory that VMs have now and could have then."""
     there = sum(one.memory for name, one in room.usable.items() if name != node)
     restarts = {vm: to for vm, to in restarts.items() if vm not in room.leaving}

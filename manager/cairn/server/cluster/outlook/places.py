@@ -6,14 +6,13 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import fits
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves, sleep
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import sleep
 from ansible_collections.cairn.hci.plugins.module_utils.units import natural
 
 from cairn.models import Loss, Place, Vm
 from cairn.server.cluster.news.known import Known
 from cairn.server.cluster.news.pacemaker import Status
 from cairn.server.cluster.outlook.affinity import obstacles
-from cairn.server.cluster.outlook.room import Room
 from cairn.words import names, size
 
 
@@ -22,8 +21,8 @@ class Places:
 
     def __init__(self, known: Known, status: Status, vm: Vm) -> None:
         self.known, self.status, self.vm = known, status, vm
-        self.room = Room(status)
-        self.closed = moves.closed_nodes(status.cib).get(vm.name, set())
+        self.room = status.outlook
+        self.closed = self.room.closed.get(vm.name, set())
 
     def all(self, loss: Loss | None) -> Iterator[Place]:
         """Yield the nodes. `loss` is what would happen if the VM's node were lost."""
@@ -52,9 +51,9 @@ class Places:
             reason = self.unusable(node)
             yield f"{reason}. {name} returns afterwards" if self.vm.home == node else reason
             return
-        if (pair := moves.pairs(self.status.cib).get(name)) and node not in pair:
+        if (pair := self.room.pairs.get(name)) and node not in pair:
             yield f"Only {names(sorted(pair))} have copies of its disks"
-        if node == moves.stale_copies(self.status.cib).get(name):
+        if node == self.room.stale.get(name):
             yield "Its copy there is not current"
         if needs.among is not None and node not in needs.among:
             yield self.excluded(self.known.vms.get(name, {}), self.known.nodes.get(node, {}), node) or (

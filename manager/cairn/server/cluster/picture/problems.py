@@ -11,7 +11,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.health.backups import ba
 from ansible_collections.cairn.hci.plugins.module_utils.health.codes import problem
 from ansible_collections.cairn.hci.plugins.module_utils.health.work import work_problems
 from ansible_collections.cairn.hci.plugins.module_utils.operations.work import Hold
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves, sleep
+from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import sleep
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import BMC
 from ansible_collections.cairn.hci.plugins.module_utils.problem import ERROR, PAST, WARNING
 from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem as Found
@@ -67,9 +67,7 @@ def _cluster(known: Known, state: State) -> Iterator[Found]:
         yield from pacemaker.quorum_problems({"quorum": state.quorum})
         unwatched = {node.name: seen.nodes[node.name] for node in state.nodes if node.state == NodeState.UNWATCHED}
         yield from pacemaker.maintenance_problems({"maintenance": seen.maintenance, "nodes": unwatched})
-        yield from pacemaker.migration_problems(
-            {"halted": sleep.halted(seen.cib), "held": moves.held_by_hand(seen.cib)}
-        )
+        yield from pacemaker.migration_problems({"halted": sleep.halted(seen.cib), "held": seen.outlook.held_by_hand})
     elif answering and _watched(known) and "pacemaker" not in known.unheard:
         yield pacemaker.SILENT
     if answering and not state.storage.answers and known.unheard.isdisjoint(("ceph", "etcd")):
@@ -216,7 +214,7 @@ def _reserve(known: Known, state: State, losses: Sequence[Loss]) -> Iterator[Fou
     """Say whether the cluster could lose a node now. Pacemaker simulates that for each, which takes a run too long."""
     away = [node.name for node in state.nodes if node.state in AWAY]
     # No reserve would help those with local disks.
-    pinned = moves.pins(known.pacemaker.cib) if known.pacemaker else {}
+    pinned = known.pacemaker.outlook.pins if known.pacemaker else {}
     left = {loss.node: len(set(loss.off) - pinned.keys()) for loss in losses if loss.node not in away}
     if not any(left.values()):
         return

@@ -6,8 +6,6 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import network_of
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import moves
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import PROOF
 from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
@@ -28,11 +26,7 @@ class Vms:
     def __init__(self, known: Known) -> None:
         self.known = known
         self.resources: Mapping[str, Any] = known.pacemaker.vms if known.pacemaker else {}
-        self.homes = (
-            {vm: node for _other, vm, node in moves.pulls(known.pacemaker.cib, moves.DRAINED)}
-            if known.pacemaker
-            else {}
-        )
+        self.homes = known.pacemaker.outlook.homes if known.pacemaker else {}
         self.groups: dict[str, list[str]] = {}
         for group, hosts in known.groups.items():
             for name in hosts if group not in ("all", "vms") else ():
@@ -109,7 +103,7 @@ class Vms:
         if resource["target_role"] == "Stopped":
             return VmState.STOPPED
         status = self.known.pacemaker
-        waits = status is not None and status.busy and resource_id(name) not in status.failures
+        waits = status is not None and status.busy and not status.has_failed(name)
         return VmState.STARTING if waits else VmState.FAILED
 
     def running(self, node: str, domain: Domain | None, pending: VmState | None) -> VmState:
