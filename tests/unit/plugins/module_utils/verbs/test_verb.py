@@ -4,11 +4,15 @@ from __future__ import annotations
 
 import importlib
 import re
+from types import SimpleNamespace
 from typing import Annotated, get_args
 
 import pytest
 import verb_playbooks
 import yaml
+from ansible.errors import AnsibleConnectionFailure
+from ansible.plugins.action import ActionBase
+from ansible_collections.cairn.hci.plugins.action import vm_backup
 from ansible_collections.cairn.hci.plugins.module_utils import applying
 from ansible_collections.cairn.hci.plugins.module_utils.backup.request import state_of
 from ansible_collections.cairn.hci.plugins.module_utils.command_line import grammar, vms
@@ -135,3 +139,20 @@ def test_backups_are_followed_until_each_has_ended_or_the_time_is_up():
     assert following.failure()["msg"].startswith("a: no room\nThe backups are not done after 60 s, and continue")
     following.backups |= dict.fromkeys("ab", state_of({}, waiting=False))
     assert (following.failure(), following.lines()) == ({}, ["a: done", "b: done"])
+
+
+@pytest.mark.parametrize(("problem", "failed"), [("", False), ("no room", True)])
+def test_the_task_of_a_backup_outlasts_a_lost_connection(monkeypatch, problem, failed):
+    def answer(*_arguments, **_options):
+        if isinstance(found := answers.pop(0), Exception):
+            raise found
+        return {"backups": {"a": found}}
+
+    answers = [state_of({}, waiting=True), AnsibleConnectionFailure(), state_of({"problem": problem}, waiting=False)]
+    action = vm_backup.ActionModule.__new__(vm_backup.ActionModule)
+    action._task, action._connection = SimpleNamespace(args={}, check_mode=False), SimpleNamespace(reset=lambda: None)
+    monkeypatch.setattr(ActionBase, "run", lambda *_arguments: {})
+    monkeypatch.setattr(action, "_execute_module", answer)
+    monkeypatch.setattr(vm_backup, "LOOK", 0)
+    result = action.run()
+    assert (result["changed"], "failed" in result, result["backups"]["a"]["problem"]) == (True, failed, problem)
