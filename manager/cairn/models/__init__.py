@@ -6,118 +6,129 @@ inventory's variables.
 
 from __future__ import annotations
 
-from cairn.models.changes import Acceptance as Acceptance
-from cairn.models.changes import Change as Change
-from cairn.models.changes import ChangeState as ChangeState
-from cairn.models.changes import Edit as Edit
-from cairn.models.changes import Effect as Effect
-from cairn.models.changes import EffectCode as EffectCode
-from cairn.models.changes import Newcomer as Newcomer
-from cairn.models.changes import Offer as Offer
-from cairn.models.changes import Proposal as Proposal
-from cairn.models.changes import Restart as Restart
-from cairn.models.changes import Setting as Setting
-from cairn.models.clusters import CLUSTER_NAME as CLUSTER_NAME
-from cairn.models.clusters import Amount as Amount
-from cairn.models.clusters import ClusterAddress as ClusterAddress
-from cairn.models.clusters import ClusterOverview as ClusterOverview
-from cairn.models.clusters import Introduction as Introduction
-from cairn.models.clusters import ListedVm as ListedVm
-from cairn.models.clusters import Move as Move
-from cairn.models.clusters import MoveOrder as MoveOrder
-from cairn.models.clusters import MoveStep as MoveStep
-from cairn.models.clusters import Parting as Parting
-from cairn.models.clusters import Reach as Reach
-from cairn.models.clusters import Summary as Summary
-from cairn.models.clusters import Trust as Trust
-from cairn.models.hardware import Drive as Drive
-from cairn.models.hardware import Hardware as Hardware
-from cairn.models.hardware import Journal as Journal
-from cairn.models.hardware import JournalLine as JournalLine
-from cairn.models.hardware import JournalSearch as JournalSearch
-from cairn.models.hardware import Package as Package
-from cairn.models.hardware import Port as Port
-from cairn.models.hardware import Server as Server
-from cairn.models.hardware import Smart as Smart
-from cairn.models.hardware import Updates as Updates
-from cairn.models.history import AuditEntry as AuditEntry
-from cairn.models.history import AuditExport as AuditExport
-from cairn.models.history import AuditKind as AuditKind
-from cairn.models.history import AuditResult as AuditResult
-from cairn.models.history import AuditSearch as AuditSearch
-from cairn.models.history import Incident as Incident
-from cairn.models.history import IncidentKind as IncidentKind
-from cairn.models.history import Shell as Shell
-from cairn.models.history import Window as Window
-from cairn.models.images import Download as Download
-from cairn.models.images import Image as Image
-from cairn.models.images import ImportChoices as ImportChoices
-from cairn.models.images import ImportPreview as ImportPreview
-from cairn.models.images import NewImage as NewImage
-from cairn.models.images import Upload as Upload
-from cairn.models.images import UploadState as UploadState
-from cairn.models.networks import Balancer as Balancer
-from cairn.models.networks import Group as Group
-from cairn.models.networks import Interface as Interface
-from cairn.models.networks import Network as Network
-from cairn.models.networks import NetworkEdit as NetworkEdit
-from cairn.models.networks import NetworkKind as NetworkKind
-from cairn.models.networks import NetworkPart as NetworkPart
-from cairn.models.networks import Networks as Networks
-from cairn.models.people import Account as Account
-from cairn.models.people import AccountEdit as AccountEdit
-from cairn.models.people import Code as Code
-from cairn.models.people import Login as Login
-from cairn.models.people import NewAccount as NewAccount
-from cairn.models.people import NewFactor as NewFactor
-from cairn.models.people import NewPassword as NewPassword
-from cairn.models.people import NewToken as NewToken
-from cairn.models.people import Program as Program
-from cairn.models.people import Proof as Proof
-from cairn.models.people import RecoveryCodes as RecoveryCodes
-from cairn.models.people import Role as Role
-from cairn.models.people import Token as Token
-from cairn.models.people import User as User
-from cairn.models.problems import Allowance as Allowance
-from cairn.models.problems import Delivery as Delivery
-from cairn.models.problems import DeliveryCode as DeliveryCode
-from cairn.models.problems import Level as Level
-from cairn.models.problems import Problem as Problem
-from cairn.models.problems import Problems as Problems
-from cairn.models.problems import Quota as Quota
-from cairn.models.problems import Receiver as Receiver
-from cairn.models.runs import UNDER_WAY as UNDER_WAY
-from cairn.models.runs import Handover as Handover
-from cairn.models.runs import Order as Order
-from cairn.models.runs import Power as Power
-from cairn.models.runs import Question as Question
-from cairn.models.runs import Run as Run
-from cairn.models.runs import RunState as RunState
-from cairn.models.runs import Step as Step
-from cairn.models.runs import Task as Task
-from cairn.models.runs import Verb as Verb
-from cairn.models.state import Backup as Backup
-from cairn.models.state import Bmc as Bmc
-from cairn.models.state import Capacity as Capacity
-from cairn.models.state import CopyTrouble as CopyTrouble
-from cairn.models.state import Disk as Disk
-from cairn.models.state import Link as Link
-from cairn.models.state import Load as Load
-from cairn.models.state import Loss as Loss
-from cairn.models.state import Mirror as Mirror
-from cairn.models.state import Nic as Nic
-from cairn.models.state import Node as Node
-from cairn.models.state import NodeState as NodeState
-from cairn.models.state import Occupant as Occupant
-from cairn.models.state import Osd as Osd
-from cairn.models.state import OtherPool as OtherPool
-from cairn.models.state import Place as Place
-from cairn.models.state import Pool as Pool
-from cairn.models.state import Saved as Saved
-from cairn.models.state import Snapshot as Snapshot
-from cairn.models.state import State as State
-from cairn.models.state import Storage as Storage
-from cairn.models.state import StoredImage as StoredImage
-from cairn.models.state import Vm as Vm
-from cairn.models.state import VmDetails as VmDetails
-from cairn.models.state import VmState as VmState
+from cairn.models import changes, clusters, hardware, history, images, networks, people, problems, runs, state
+
+Acceptance = changes.Acceptance
+Change = changes.Change
+ChangeState = changes.ChangeState
+Edit = changes.Edit
+Effect = changes.Effect
+EffectCode = changes.EffectCode
+Newcomer = changes.Newcomer
+Offer = changes.Offer
+Proposal = changes.Proposal
+Restart = changes.Restart
+Setting = changes.Setting
+
+CLUSTER_NAME = clusters.CLUSTER_NAME
+Amount = clusters.Amount
+ClusterAddress = clusters.ClusterAddress
+ClusterOverview = clusters.ClusterOverview
+Introduction = clusters.Introduction
+ListedVm = clusters.ListedVm
+Move = clusters.Move
+MoveOrder = clusters.MoveOrder
+MoveStep = clusters.MoveStep
+Parting = clusters.Parting
+Reach = clusters.Reach
+Summary = clusters.Summary
+Trust = clusters.Trust
+
+Drive = hardware.Drive
+Hardware = hardware.Hardware
+Journal = hardware.Journal
+JournalLine = hardware.JournalLine
+JournalSearch = hardware.JournalSearch
+Package = hardware.Package
+Port = hardware.Port
+Server = hardware.Server
+Smart = hardware.Smart
+Updates = hardware.Updates
+
+AuditEntry = history.AuditEntry
+AuditExport = history.AuditExport
+AuditKind = history.AuditKind
+AuditResult = history.AuditResult
+AuditSearch = history.AuditSearch
+Incident = history.Incident
+IncidentKind = history.IncidentKind
+Shell = history.Shell
+Window = history.Window
+
+Download = images.Download
+Image = images.Image
+ImportChoices = images.ImportChoices
+ImportPreview = images.ImportPreview
+NewImage = images.NewImage
+Upload = images.Upload
+UploadState = images.UploadState
+
+Balancer = networks.Balancer
+Group = networks.Group
+Interface = networks.Interface
+Network = networks.Network
+NetworkEdit = networks.NetworkEdit
+NetworkKind = networks.NetworkKind
+NetworkPart = networks.NetworkPart
+Networks = networks.Networks
+
+Account = people.Account
+AccountEdit = people.AccountEdit
+Code = people.Code
+Login = people.Login
+NewAccount = people.NewAccount
+NewFactor = people.NewFactor
+NewPassword = people.NewPassword
+NewToken = people.NewToken
+Program = people.Program
+Proof = people.Proof
+RecoveryCodes = people.RecoveryCodes
+Role = people.Role
+Token = people.Token
+User = people.User
+
+Allowance = problems.Allowance
+Delivery = problems.Delivery
+DeliveryCode = problems.DeliveryCode
+Level = problems.Level
+Problem = problems.Problem
+Problems = problems.Problems
+Quota = problems.Quota
+Receiver = problems.Receiver
+
+UNDER_WAY = runs.UNDER_WAY
+Handover = runs.Handover
+Order = runs.Order
+Power = runs.Power
+Question = runs.Question
+Run = runs.Run
+RunState = runs.RunState
+Step = runs.Step
+Task = runs.Task
+Verb = runs.Verb
+
+Backup = state.Backup
+Bmc = state.Bmc
+Capacity = state.Capacity
+CopyTrouble = state.CopyTrouble
+Disk = state.Disk
+Link = state.Link
+Load = state.Load
+Loss = state.Loss
+Mirror = state.Mirror
+Nic = state.Nic
+Node = state.Node
+NodeState = state.NodeState
+Occupant = state.Occupant
+Osd = state.Osd
+OtherPool = state.OtherPool
+Place = state.Place
+Pool = state.Pool
+Saved = state.Saved
+Snapshot = state.Snapshot
+State = state.State
+Storage = state.Storage
+StoredImage = state.StoredImage
+Vm = state.Vm
+VmDetails = state.VmDetails
+VmState = state.VmState
