@@ -332,7 +332,9 @@ first:
       - plugins/module_utils/{image,pools,snapshot,transfer,verbs/snapshots.py}
       - plugins/*/{appliance_info.py,foreign*,import*,steps/rbd_import.py,vm_clone.py,vm_disk.py,vm_export.py,vm_snapshot*}
       - tests/lab/harness/pair.py
-  - {what: the trash, run: ["test-day:away"], paths: ["playbooks/*trash.yml", plugins/module_utils/trash, "plugins/*/{rbd_trash*,trash_table.yml,verbs/trash.py}"]}
+  - what: the trash
+    run: ["test-day:away"]
+    paths: ["playbooks/*trash.yml", plugins/module_utils/trash, "plugins/*/{rbd_trash*,trash_table.yml,verbs/trash.py}"]
   - {what: an external Ceph, run: ["test-services:external"], paths: ["roles/ceph/*/external*", "plugins/*/{ceph/external,steps/ceph_external_pool}.py"]}
   - what: storage for others
     run: ["test-services:services"]

@@ -13,5 +13,5 @@ version_added: 1.0.0
 author: The cairn.hci authors (!UNKNOWN)
 description: Internal. This action of our playbooks may change or disappear in any release.
 """
-EXAMPLES = "# Use the playbooks."
+EXAMPLES = "\n# Use the playbooks.\n"
 RETURN = ""
