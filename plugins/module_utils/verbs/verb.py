@@ -27,6 +27,7 @@ P = ParamSpec("P")
 # The code of an error that has changed nothing.
 REFUSED = "refused"
 REQUIRED = inspect.Parameter.empty
+TRUTH = dict.fromkeys(("true", "yes", "on", "1"), True) | dict.fromkeys(("false", "no", "off", "0"), False)
 
 
 @dataclass(frozen=True)
@@ -89,7 +90,9 @@ class Parameter:
         if self.kind == list[str]:
             return names_in(given)
         if self.kind is bool:
-            return text.lower() in ("true", "yes", "on", "1")
+            if text.lower() not in TRUTH:
+                raise ResourceError(f"{self.name} is {text!r}; give true or false.", code=REFUSED)
+            return TRUTH[text.lower()]
         if self.kind is int and not text.isdecimal():
             raise ResourceError(f"{self.name} is {text!r}; give a whole number.", code=REFUSED)
         if get_origin(self.kind) is Literal and text not in (choices := get_args(self.kind)):

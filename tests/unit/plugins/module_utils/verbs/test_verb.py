@@ -17,10 +17,11 @@ from ansible_collections.cairn.hci.plugins.module_utils import applying
 from ansible_collections.cairn.hci.plugins.module_utils.backup.request import state_of
 from ansible_collections.cairn.hci.plugins.module_utils.command_line import grammar, vms
 from ansible_collections.cairn.hci.plugins.module_utils.operations import stamps
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.verbs import nodes
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.backups import Following
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.table import VERBS
-from ansible_collections.cairn.hci.plugins.module_utils.verbs.verb import REQUIRED, Answer, Context, verb
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.verb import REQUIRED, Answer, Context, Parameter, verb
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
 from tests.unit.programs import ROOT
@@ -156,3 +157,10 @@ def test_the_task_of_a_backup_outlasts_a_lost_connection(monkeypatch, problem, f
     monkeypatch.setattr(vm_backup, "LOOK", 0)
     result = action.run()
     assert (result["changed"], "failed" in result, result["backups"]["a"]["problem"]) == (True, failed, problem)
+
+
+def test_a_mistyped_yes_or_no_is_refused():
+    question = Parameter("force", bool, default=False, help="")
+    assert [question.convert(one) for one in (True, "Yes", "off", False, "")] == [True, True, False, False, False]
+    with pytest.raises(ResourceError, match="force is 'ture'; give true or false"):
+        question.convert("ture")
