@@ -111,6 +111,9 @@ unknown: [test-wide]
 
 # A path is a file or a folder; * stays within one name, and braces work as in a shell. Each of these rows counts.
 also:
+  - {what: RBD images and seeds, run: [test-wide], paths: ["plugins/module_utils/pools/{ceph,image*.py}"]}
+  - {what: the locks of disks, run: [test-outages], paths: [plugins/module_utils/pools/ceph/lock.py]}
+  - {what: the seeds of cloud-init, run: [test-evening], paths: [plugins/module_utils/pools/ceph/seed.py]}
   - {what: erasing a node without Ceph, run: [test-mirrored], paths: [playbooks/node/erase.yml]}
   - what: plugins
     run: [sanity]
@@ -371,7 +374,7 @@ first:
     run: [test-outages]
     paths:
       - plugins/module_utils/agent/{elections.py,fence_*,guard.py,membership.py,silence.py,unfence.py,vm.py}
-      - plugins/module_utils/{node/bmc,node/ipmi,node/redfish,rbd/lock}.py
+      - plugins/module_utils/{node/bmc,node/ipmi,node/redfish}.py
       - roles/ha/{files/vm.sh,templates/cairn-guard*,templates/corosync*}
       - tests/lab/harness/{bad_line.py,injection.py,pauses.py,scenarios.py,trial.py,files/monitor.c}
   - what: rooms and witnesses
@@ -421,7 +424,7 @@ first:
       - roles/preflight
       - plugins/plugin_utils/{cluster/{inventory,nodes},common/{ip,notations,schema,specs},planning/values}.py
       - plugins/plugin_utils/read/{duplicates,inventory_sources,literals,reader,variable_names,vars_files}.py
-  - {what: cloud-init, run: [test-evening], paths: ["plugins/*/{cloud_init_seed*,vm/cloud_init.py,rbd/seed.py}", lab/guest_image.py]}
+  - {what: cloud-init, run: [test-evening], paths: ["plugins/*/{cloud_init_seed*,vm/cloud_init.py}", lab/guest_image.py]}
   - what: what every cluster uses
     run: [test-wide]
     paths:
@@ -429,6 +432,6 @@ first:
       - playbooks/{site.yml,status.yml,support.yml,verify.yml,steps,vars,vm/power.yml}
       - plugins/{action,callback,filter,inventory,lookup,modules}
       - plugins/plugin_utils/{actions,capacity,cluster,common,ha,internals,planning,read,reports,runs,storage,support,verbs,vm}
-      - plugins/module_utils/{*.py,agent,ceph,ha,health,libvirt,look,node,pacemaker,rbd,steps,store,support,verbs}
+      - plugins/module_utils/{*.py,agent,ceph,ha,health,libvirt,look,node,pacemaker,steps,store,support,verbs}
       - tests/integration
   - {what: what every test on a lab uses, run: [test-wide], paths: [lab, "tests/lab/{conftest.py,harness}"]}

@@ -204,8 +204,8 @@ images:
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.image.format import FORMATS
 from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
+from ansible_collections.cairn.hci.plugins.module_utils.pools.image_plan import FEATURES
 from ansible_collections.cairn.hci.plugins.module_utils.pools.images import Images
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import FEATURES
 
 OPTIONS = {
     "name": {"type": "str", "required": True},

@@ -25,7 +25,7 @@ LAYERS = (
     {"module_utils/ceph", "module_utils/discovery", "module_utils/installer"},
     {"module_utils/store"},
     {"module_utils/operations"},
-    {"module_utils/osd", "module_utils/rbd"},
+    {"module_utils/osd"},
     {"module_utils/pools/ceph", "module_utils/pools/directory", "module_utils/pools/lvm"},
     {"module_utils/pools/local", "module_utils/pools/nfs", "module_utils/pools/san", "module_utils/pools/stored"},
     {"module_utils/pools/mirrored"},
@@ -65,7 +65,7 @@ CONTROLLER = (
 KNOW_ALL_POOLS = ("assignment", "creation", "disposal", "images", "parts", "places", "storage")
 # Ceph itself: our code for it, its bindings, and the connection behind the pools.
 CEPH = re.compile(
-    r"module_utils\.(ceph|rbd|osd|pools\.ceph|store\.ceph\w*)[ .]|^ *import (rados|rbd)\b|storage\.(ceph|cluster)\b"
+    r"module_utils\.(ceph|osd|pools\.ceph|store\.ceph\w*)[ .]|^ *import (rados|rbd)\b|storage\.(ceph|cluster)\b"
     r"|basics import (\([^)]*|.*)\b(rados|rbd|ceph_client)\b|basics\.(rados|rbd|ceph_client)\b",
     re.MULTILINE,
 )
@@ -78,7 +78,7 @@ MAY_USE_CEPH = (
     "module_utils/pools/storage.py",
     "module_utils/store/opener.py",
     # Their subject is Ceph. In other packages, the file's name says so.
-    *(f"module_utils/{name}/*" for name in ("ceph", "rbd", "osd", "adoption", "mirror", "services")),
+    *(f"module_utils/{name}/*" for name in ("ceph", "osd", "adoption", "mirror", "services")),
     "module_utils/*/ceph*.py",
     *(f"module_utils/agent/{name}.py" for name in ("maintenance", "start_nfs", "steering")),
     *(f"module_utils/{name}.py" for name in ("benchmark/run", "benchmark/storage", "usage/report")),

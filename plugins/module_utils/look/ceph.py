@@ -21,8 +21,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.health.backups import ba
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.registry import interfaces
 from ansible_collections.cairn.hci.plugins.module_utils.osd import create as osd_create
 from ansible_collections.cairn.hci.plugins.module_utils.osd.capacity import irreplaceable_nodes
-from ansible_collections.cairn.hci.plugins.module_utils.rbd import lock as rbd_lock
-from ansible_collections.cairn.hci.plugins.module_utils.rbd import report as rbd_report
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph import lock as rbd_lock
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph import report as rbd_report
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephConnection
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import home_pool

@@ -37,8 +37,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.sender import Mir
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.site import load_settings, other_site
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy, in_the_way
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.read import Pools, open_image
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, open_image
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import utc_time

@@ -13,7 +13,7 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.key import to_dict
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.keyring import keyring
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.site import CLIENT, link_key
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import RbdResource
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.read import RbdResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import in_brackets
 

@@ -18,8 +18,8 @@ import json
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.read import librbd
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import RECORD, split
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import librbd
 
 # Before the time at which a point was taken.
 POINT = "mirror-"

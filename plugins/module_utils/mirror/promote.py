@@ -32,10 +32,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import (
     record_text,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.operations import identities
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.read import Pools, open_image
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.trash import move_to_trash
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.volume import go_back
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import DEFINITION, ROLLED_BACK
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, open_image
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import move_to_trash
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import utc_time
 from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephStore

@@ -20,9 +20,9 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import librados, write_omap
 from ansible_collections.cairn.hci.plugins.module_utils.formats import understood, versioned
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.header import METADATA, number_in
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.report import directory
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADATA, number_in
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.report import directory
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 RECORD = "cairn.mirror"

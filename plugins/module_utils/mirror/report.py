@@ -13,7 +13,7 @@ from contextlib import suppress
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import ADMIN_KEYRING, Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import as_facts, read_side
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.site import OtherSite, link_key
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.report import CONNECTION
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.report import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 

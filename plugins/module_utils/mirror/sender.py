@@ -31,8 +31,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import (
 from ansible_collections.cairn.hci.plugins.module_utils.operations import identities
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy, claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.read import Pools, open_image
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, open_image
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm, VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.passports import Passports

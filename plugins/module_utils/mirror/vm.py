@@ -32,7 +32,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.mirror.sender import INV
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.site import SECONDS, OtherSite, load_settings, other_site
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import ClaimsFirst
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, RbdResource, open_image
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.read import Pools, RbdResource, open_image
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephStore
 

@@ -14,12 +14,12 @@ from pathlib import Path
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import WISH
 from ansible_collections.cairn.hci.plugins.module_utils.pools import copying
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import STORED
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph import image
 from ansible_collections.cairn.hci.plugins.module_utils.pools.disposal import Way, disposing
+from ansible_collections.cairn.hci.plugins.module_utils.pools.image_order import missing_origins
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import CHECKSUM, HELD, path_of, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Elsewhere, QemuImage, VolumeBusy
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
-from ansible_collections.cairn.hci.plugins.module_utils.rbd import image
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.order import missing_origins
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph
 

@@ -12,11 +12,11 @@ import json
 from contextlib import nullcontext, suppress
 
 from ansible_collections.cairn.hci.plugins.module_utils.operations import identities
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph import secure_boot, seed
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ADDRESSES, INSTANCE, path_of
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import VolumeMissing
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored import table
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored.pool import StoredPool
-from ansible_collections.cairn.hci.plugins.module_utils.rbd import secure_boot, seed
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, given
 from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph, home_pool, open_store
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB

@@ -27,6 +27,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities impor
 )
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.configuration import configuration_files
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.pool import CephPool
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.pools.directory.pool import DirectoryPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.local.pool import LocalPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.pool import MirroredPool
@@ -35,7 +36,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.nfs.pool import Nf
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Copies, Elsewhere, Pool, PoolSilent, Volume
 from ansible_collections.cairn.hci.plugins.module_utils.pools.san.pool import SanPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored.pool import StoredPool
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephConnection, CephStore
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Connection, Store

@@ -17,9 +17,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import l
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.flag import CephFlags
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.osd import map as osd_map
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.image import Images
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.write import delete_image
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.image import Images
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.write import delete_image
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.apply import apply
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import Fault, failed, held

@@ -20,8 +20,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import C
 from ansible_collections.cairn.hci.plugins.module_utils.osd import map as osd_map
 from ansible_collections.cairn.hci.plugins.module_utils.osd.room import bytes_left
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.changes import has_map
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.read import Pools, librbd
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.volume import held_by
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, librbd
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import CEPH_POOLS
 

@@ -22,9 +22,9 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.basics import read_only_image
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import librados, read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.pools import chunks
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.pools.changes import Reader
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ROLLED_BACK, split
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 

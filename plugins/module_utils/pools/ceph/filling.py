@@ -14,14 +14,14 @@ from collections.abc import Mapping
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import read_omap
 from ansible_collections.cairn.hci.plugins.module_utils.image.format import GRAIN
-from ansible_collections.cairn.hci.plugins.module_utils.pools.filling import Filled
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import (
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.header import (
     METADATA,
     decode_migration,
     number_in,
     read_header,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.pools.filling import Filled
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 # Ceph's numbers of the states of an import.

@@ -16,9 +16,15 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import r
 from ansible_collections.cairn.hci.plugins.module_utils.osd.room import refuse_overfill
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES, CEPH
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.changes import CephChanges
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.copy import qemu_target
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.filling import CephFilling
-from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.trash import CephTrash
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.header import METADATA
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.read import Pools, open_image
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.trash import CephTrash, move_to_trash
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.volume import CephVolume
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.write import Maker, delete_image
+from ansible_collections.cairn.hci.plugins.module_utils.pools.image_options import normalise
+from ansible_collections.cairn.hci.plugins.module_utils.pools.image_plan import plan_new
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import (
     Pool,
     PoolSilent,
@@ -27,13 +33,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import (
     Volume,
     VolumeBusy,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.copy import qemu_target
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADATA
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.options import normalise
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import plan_new
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, open_image
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import move_to_trash
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.write import Maker, delete_image
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 

@@ -13,10 +13,10 @@ from functools import partial
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.changes import has_map
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.lock import owner_answers
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.read import Pools, clones_of, watchers
+from ansible_collections.cairn.hci.plugins.module_utils.pools.image_plan import describe_watcher
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, Volume
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.lock import owner_answers
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import describe_watcher
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools, clones_of, watchers
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 

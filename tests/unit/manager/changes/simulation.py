@@ -18,7 +18,7 @@ import yaml
 from ansible_collections.cairn.hci.plugins.filter.vms import vm_steps
 from ansible_collections.cairn.hci.plugins.module_utils import resource
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import plan as domains
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.report import NOTHING
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.report import NOTHING
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.steps import CLUSTER, DISKS, REMOVE
 from cairn.server import play

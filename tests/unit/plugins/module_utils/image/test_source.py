@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION, Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.image.source import Source
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.copy import data_blocks, qemu_target
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.copy import data_blocks, qemu_target
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 DISK = bytes(510) + b"\x55\xaa" + bytes(64 * 1024 - 512) + b"data" * 1000

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.osd.daemon import CephOsdDaemon
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.report import CONNECTION
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.report import CONNECTION
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.osds import erasure
 
 DISK = b"label".ljust(4096) + b"secret" * 100_000

@@ -12,7 +12,7 @@ from ....ceph import Ioctx, rados
 
 
 class Pools(dict[str, Ioctx]):
-    """Stands in for `rbd.read.Pools`. Each pool has the IDs of its images by name: `Pools(vms={"web1.disk0": "a"})`."""
+    """Stands in for `ceph.read.Pools`. Each has the IDs of its images by name: `Pools(vms={"web1.disk0": "a"})`."""
 
     def __init__(self, rbd: Any = None, **there: dict[str, str]) -> None:
         super().__init__({pool: Ioctx() for pool in there})

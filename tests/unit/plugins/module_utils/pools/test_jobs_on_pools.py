@@ -18,10 +18,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import N
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import put_disk
 from ansible_collections.cairn.hci.plugins.module_utils.pools import images, places, storage
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph import read
 from ansible_collections.cairn.hci.plugins.module_utils.pools.directory import files
 from ansible_collections.cairn.hci.plugins.module_utils.pools.directory.pool import DirectoryPool
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Elsewhere
-from ansible_collections.cairn.hci.plugins.module_utils.rbd import read
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, converge
 from ansible_collections.cairn.hci.plugins.module_utils.restore import vms
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot import find, rename, rollback

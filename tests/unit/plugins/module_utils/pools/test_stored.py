@@ -16,13 +16,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.agent.stored import Keep
 from ansible_collections.cairn.hci.plugins.module_utils.agent.volumes import hook
 from ansible_collections.cairn.hci.plugins.module_utils.pools import parts
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import STORED
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph import secure_boot
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import group
 from ansible_collections.cairn.hci.plugins.module_utils.pools.parts import SecureBootCertificates
 from ansible_collections.cairn.hci.plugins.module_utils.pools.places import place_of
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, PoolSilent, VolumeBusy
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored import copies, table
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored.pool import StoredPool
-from ansible_collections.cairn.hci.plugins.module_utils.rbd import secure_boot
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, converge
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import disks_in
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent

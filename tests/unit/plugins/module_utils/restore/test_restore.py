@@ -8,7 +8,7 @@ from xml.etree import ElementTree as ET
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.osd.room import bytes_left
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import decode_migration
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.header import decode_migration
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, converge
 from ansible_collections.cairn.hci.plugins.module_utils.restore.isolated import isolated_domain
 from ansible_collections.cairn.hci.plugins.module_utils.restore.points import choose

@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.health.pacemaker import ha_problems
 from ansible_collections.cairn.hci.plugins.module_utils.node.system import neighbours, watchdogs
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.report import corosync, report
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.lock import stale_locks
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.lock import stale_locks
 
 from ..conftest import write_files
 

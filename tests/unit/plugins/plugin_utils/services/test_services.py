@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 from ansible_collections.cairn.hci.plugins.filter.ha import service_elements
 from ansible_collections.cairn.hci.plugins.module_utils.node.network import parse_link
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.report import CONNECTION
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.report import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.services.s3_user import S3User
 from ansible_collections.cairn.hci.plugins.module_utils.services.share import CephShare

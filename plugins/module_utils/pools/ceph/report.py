@@ -24,9 +24,14 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.crush import CephLo
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import pool_room
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.mgr import CephMgr, bcrypt_fails
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.pool import CephPool, erasure_of
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.header import (
+    METADATA,
+    Header,
+    number_in,
+    read_header,
+)
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.seed import recorded_addresses
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HARDWARE, HELD
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADATA, Header, number_in, read_header
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.seed import recorded_addresses
 from ansible_collections.cairn.hci.plugins.module_utils.resource import MissingLibrary, Object, ResourceError
 
 NOTHING: Object = dict.fromkeys(

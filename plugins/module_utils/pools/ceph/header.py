@@ -15,7 +15,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import librados
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import FEATURES, feature_names
+from ansible_collections.cairn.hci.plugins.module_utils.pools.image_plan import FEATURES, feature_names
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 KNOWN = {

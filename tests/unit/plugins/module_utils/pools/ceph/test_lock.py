@@ -5,8 +5,8 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.rbd import read
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.lock import owner_answers
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph import read
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.lock import owner_answers
 
 rados = pytest.importorskip("rados")
 rbd = pytest.importorskip("rbd")

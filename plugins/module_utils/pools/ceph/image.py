@@ -17,14 +17,18 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.image.source import Source
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import PartOfVms
+from ansible_collections.cairn.hci.plugins.module_utils.pools import image_options, image_plan
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.header import (
+    Header,
+    decode_header,
+    is_plain,
+    read_header,
+)
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.read import RbdResource
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.write import Maker
+from ansible_collections.cairn.hci.plugins.module_utils.pools.image_order import missing_origins, waves
+from ansible_collections.cairn.hci.plugins.module_utils.pools.image_plan import shows_users
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, UNFINISHED, path_of
-from ansible_collections.cairn.hci.plugins.module_utils.rbd import options as rbd_options
-from ansible_collections.cairn.hci.plugins.module_utils.rbd import plan as rbd_plan
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import Header, decode_header, is_plain, read_header
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.order import missing_origins, waves
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import shows_users
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import RbdResource
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.write import Maker
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
 
@@ -125,7 +129,7 @@ class Images(PartOfVms, RbdResource):
         for item in items:
             # A malformed name is reported together with all other errors, when the plans are made.
             with suppress(ResourceError):
-                pool, name, snapshot = rbd_options.split_snapshot(item.get("clone_of") or "", item["pool"])
+                pool, name, snapshot = image_options.split_snapshot(item.get("clone_of") or "", item["pool"])
                 key = f"{pool}/{name}@{snapshot}"
                 if self.parents.get(key) is None:
                     self.parents[key] = self.pools.snapshot(pool, name, snapshot)
@@ -140,11 +144,11 @@ class Images(PartOfVms, RbdResource):
     def normalise(self, wanted: Object, current: Object | None) -> Object:
         """Convert all options to one spelling."""
         self.refuse_held(path_of(wanted))
-        return rbd_options.normalise(wanted)
+        return image_options.normalise(wanted)
 
     def plan(self, current: Object | None, wanted: Object) -> list[Change]:
         """Return the changes of one image."""
-        return rbd_plan.plan(current, wanted, (self.parents.get(wanted["parent"]) or {}).get("size"))
+        return image_plan.plan(current, wanted, (self.parents.get(wanted["parent"]) or {}).get("size"))
 
     def each(self, do: Callable[[Any], Any], items: list[Any]) -> list[Any]:
         """Call a function for all items, in threads; then raise all errors together."""

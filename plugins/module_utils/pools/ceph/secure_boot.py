@@ -16,8 +16,8 @@ from collections.abc import Iterator
 from types import ModuleType
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import read_only_image
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.read import RbdResource
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import path_of
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import RbdResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, import_library
 
 # The variables, each with the library's names of the certificates that it needs: for updates, Windows, and others.

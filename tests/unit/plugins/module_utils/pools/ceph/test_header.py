@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import Header, decode_header, is_plain
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.header import Header, decode_header, is_plain
 
 HEADER = {
     "access_timestamp": b"\xa4\xf0\x00k)s\xcc\t",

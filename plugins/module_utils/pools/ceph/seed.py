@@ -19,9 +19,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import C
 from ansible_collections.cairn.hci.plugins.module_utils.config_file import write_atomically
 from ansible_collections.cairn.hci.plugins.module_utils.image import iso
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import PartOfVms
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.header import METADATA, Header, read_header
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ADDRESSES, INSTANCE
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import METADATA, Header, read_header
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, given
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.pools.image_options import normalise
+from ansible_collections.cairn.hci.plugins.module_utils.pools.image_order import missing_origins, waves
+from ansible_collections.cairn.hci.plugins.module_utils.pools.image_plan import endangered, plan
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import CHECKSUM, ORIGIN
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.options import normalise
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.order import missing_origins, waves
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import endangered, plan
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, remove
 
 GIB = 1024**3

@@ -13,12 +13,12 @@ from contextlib import suppress
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.image.source import Source
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.copy import copy_decoded, copy_raw, qemu_target
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.read import Pools
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.trash import move_to_trash
+from ansible_collections.cairn.hci.plugins.module_utils.pools.image_options import split_snapshot
+from ansible_collections.cairn.hci.plugins.module_utils.pools.image_plan import feature_mask
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import CHECKSUM, UNFINISHED, path_of
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.copy import copy_decoded, copy_raw, qemu_target
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.options import split_snapshot
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import feature_mask
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.read import Pools
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import move_to_trash
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
 
 

@@ -7,11 +7,11 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.trash import move_to_trash
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import DEFINITION, HELD, RECORD
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.trash import move_to_trash
 
-from ....ceph import Opened, rbd
-from ..pools.fake import Pools
+from .....ceph import Opened, rbd
+from ..fake import Pools
 
 NIGHTLY = "backup-20260301T220500"
 

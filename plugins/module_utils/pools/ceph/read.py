@@ -22,11 +22,11 @@ from typing import Any
 from ansible_collections.cairn.hci.plugins.module_utils.basics import read_only_image
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import SERVED, CephResource, Cluster, librados
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.header import MIGRATING
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.lock import RETURN, owner_answers
+from ansible_collections.cairn.hci.plugins.module_utils.pools.image_plan import endangered, feature_names
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ORIGIN, UNFINISHED, path_of, split
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import VolumeBusy, VolumeMissing
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.header import MIGRATING
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.lock import RETURN, owner_answers
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.plan import endangered, feature_names
 from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     Object,
     ResourceError,

@@ -8,8 +8,12 @@ from typing import Any, ClassVar
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.keyring import new_secret
 from ansible_collections.cairn.hci.plugins.module_utils.network.links import PRIVATE
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.report import (
+    CONNECTION,
+    managed_objects,
+    seed_addresses,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD
-from ansible_collections.cairn.hci.plugins.module_utils.rbd.report import CONNECTION, managed_objects, seed_addresses
 
 SECRET = new_secret()
 
