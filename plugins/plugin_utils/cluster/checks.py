@@ -233,7 +233,7 @@ def check_disk_options(vm: Machine, inventory: Inventory) -> Iterator[str]:
             yield mistake(where, f"{where}.name: {name!r} is taken; choose another.")
         if not _DISK_NAME.fullmatch(name) and f"{vm.name}.{name}" not in inventory.dotted_disks:
             rename = " If the image exists, stop the VM, and rename the image with 'rbd rename' first."
-            first = rename if "." in name and inventory.has_ceph else ""
+            first = rename if "." in name and pools(inventory) else ""
             yield mistake(
                 where, f"{where}.name: {name!r} is not a valid name; use letters, digits, '-' and '_'.{first}"
             )
@@ -242,8 +242,8 @@ def check_disk_options(vm: Machine, inventory: Inventory) -> Iterator[str]:
         if not disk.get("size") and not image:
             yield mistake(where, f"{where}.size is missing; set it, or create the disk from an image.")
         if disk.get("pool") and disk["pool"] not in there:
-            lists = f"ceph_pools or {POOLS}" if inventory.storage_pools else "ceph_pools"
-            lists = lists if inventory.has_ceph else POOLS
+            lists = " or ".join(filter(inventory.store.takes, ["ceph_pools", POOLS]))
+            lists = lists if inventory.storage_pools else lists.removesuffix(f" or {POOLS}")
             yield mistake(where, f"{where}.pool: {disk['pool']} is not in {lists}; {nearest(disk['pool'], there)}")
 
 

@@ -18,6 +18,8 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import 
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import EtcdCluster
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import (
     ASK_FOR_CEPH,
+    ETCD,
+    declares_ceph,
     in_ceph,
     in_etcd,
     is_set,
@@ -32,9 +34,6 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import (
 )
 
 PAGE = "docs/handbook/setup/without-ceph.md"
-# The variables that only work with Ceph begin like this. Two of them are also about etcd.
-NEED_CEPH = ("ceph_", "services_", "mirror_sites", "network_cluster")
-ALSO_FOR_ETCD = {"ceph_monitors", "ceph_timeout"}
 
 
 def decide(inventory: Inventory, new_fsid: str) -> EtcdCluster:
@@ -93,18 +92,18 @@ def check_store(inventory: Inventory, problems: Problems) -> bool:
     """Whether the records would have to move between Ceph and etcd. Other checks would only confuse then."""
     facts: dict[str, Object] = {name: node.facts for name, node in inventory.nodes.items() if node.facts}
     ceph, etcd = ([name for name, own in facts.items() if has(own)] for has in (in_ceph, in_etcd))
-    found = Problems()
+    found, declared = Problems(), declares_ceph([node.get for node in inventory.nodes.values()])
     if ceph and etcd:
         found.add(
             "",
             f"The nodes belong to different clusters: one with Ceph ({some(ceph)}) and one without ({some(etcd)}). "
             "Remove the other cluster's nodes from the inventory.",
         )
-    elif ceph and not inventory.declares_ceph:
+    elif ceph and not declared:
         external = any(facts[name]["ceph"].get("external") for name in ceph)
         variable = "ceph_external" if external else "ceph_osd_devices"
         found.add("", mistake(variable, f"{variable} is missing, but this cluster has Ceph, and keeps it; restore it."))
-    elif etcd and inventory.declares_ceph:
+    elif etcd and declared:
         for node in inventory.nodes.values():
             found.extend(node.name, _added_ceph(node))
         if not found:
@@ -121,8 +120,8 @@ def _added_ceph(node: Machine) -> Iterator[str]:
 
 def _needs_ceph(node: Machine) -> Iterator[str]:
     """The variables of a node that ask for what only Ceph can do."""
-    for name in sorted(node.given - ALSO_FOR_ETCD):
-        if name.startswith(NEED_CEPH) and is_set(node.get(name)) and node.get(name) not in OFF:
+    for name in sorted(node.given):
+        if not ETCD.takes(name) and is_set(node.get(name)) and node.get(name) not in OFF:
             yield mistake(name, f"{name} needs Ceph, and this cluster has none; remove it, or see {PAGE}.")
 
 

@@ -19,7 +19,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.problem import INVALID
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import natural
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import LeasePlan, MirrorSites
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import declares_ceph, in_ceph, in_etcd, store_of
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import StoreKind, store_kind, store_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import (
     DEFAULT_POOL,
@@ -164,14 +164,15 @@ class Inventory:
         return bool(self.cluster("ha_survive") == "domain")
 
     @cached_property
-    def declares_ceph(self) -> bool:
-        """Whether the inventory asks for Ceph."""
-        return declares_ceph([node.get for node in self.nodes.values()])
+    def store(self) -> StoreKind:
+        """The kind of store that the cluster has, or will get."""
+        nodes = self.nodes.values()
+        return store_kind([one.get for one in nodes], [one.facts for one in nodes if one.facts])
 
     @property
     def has_ceph(self) -> bool:
-        """Whether the cluster has Ceph, or will get it. Otherwise, its records are in etcd. What exists decides."""
-        return self.once(_has_ceph)
+        """Whether the cluster has Ceph, or will get it. Otherwise, its records are in etcd."""
+        return self.store.name == "Ceph"
 
     @cached_property
     def witnesses(self) -> list[str]:
@@ -294,11 +295,6 @@ class Inventory:
             or network in (node.get("network_overlays") or {})
             or network in (node.facts or {}).get("bridges", [])
         ]
-
-
-def _has_ceph(inventory: Inventory) -> bool:
-    found = [node.facts for node in inventory.nodes.values() if node.facts]
-    return any(map(in_ceph, found)) or (inventory.declares_ceph and not any(map(in_etcd, found)))
 
 
 def answers(inventory: Inventory) -> list[Object]:

@@ -143,7 +143,7 @@ def check(inventory: Inventory, problems: Problems) -> None:
             )
     store = next((one for one in map(store_of, answers(inventory)) if one.quorum), None)
     # The module etcd_member knows whether etcd can do without a node.
-    if store and inventory.has_ceph:
+    if store and "mon" in inventory.store.daemons:
         attempt(problems, "", check_quorum, inventory.leaving, store.voters, store.quorum)
     if inventory.limited:
         check_new(inventory, problems)

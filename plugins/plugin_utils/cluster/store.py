@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether a cluster keeps its records in Ceph or in etcd, and what a node has of either, in the same words. Pure.
+"""Where a cluster keeps its records, what follows from that, and what a node has of its store. Pure.
 
 Private to the collection.
 """
@@ -9,13 +9,40 @@ Private to the collection.
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from typing import Any, NamedTuple
+from typing import Any, Literal, NamedTuple
 
+from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import (
+    CAPABILITIES,
+    CEPH,
+    STORED,
+    Capabilities,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import POOLS
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import DEFAULT_POOL, POOLS
 
 # Each of these variables of a node asks for Ceph. A storage VM gets the disks that the first two choose.
 ASK_FOR_CEPH = ("ceph_osd_devices", "ceph_osd_filter", "ceph_external", "ceph_ansible")
+# The variables that only work with Ceph begin like this. Two of them are also about etcd.
+NEED_CEPH = ("ceph_", "services_", "mirror_sites", "network_cluster")
+ALSO_FOR_ETCD = {"ceph_monitors", "ceph_timeout"}
+
+
+class StoreKind(NamedTuple):
+    """What a kind of store is to a plan. Code asks for what it needs of this, and not which kind it is."""
+
+    name: Literal["Ceph", "etcd"]  # for messages
+    home: Capabilities  # of the pool that has the records, the base images and the mark of a fence
+    daemons: tuple[str, ...]  # that the nodes run for it
+    refused: tuple[str, ...]  # how the variables begin that make no sense with it
+
+    def takes(self, variable: str) -> bool:
+        """Whether an inventory may set a variable."""
+        return variable in ALSO_FOR_ETCD or not variable.startswith(self.refused)
+
+
+OWN_CEPH = StoreKind("Ceph", CAPABILITIES[CEPH], ("mon", "mgr", "osd"), (DEFAULT_POOL,))
+EXTERNAL_CEPH = OWN_CEPH._replace(daemons=())
+ETCD = StoreKind("etcd", STORED, ("etcd",), NEED_CEPH)
 
 
 class StoreFacts(NamedTuple):
@@ -59,6 +86,13 @@ def store_of(facts: Object) -> StoreFacts:
 def declares_ceph(nodes: Sequence[Callable[[str], Any]]) -> bool:
     """Whether an inventory asks for Ceph, or has no other pools. Each of `nodes` returns a variable of one node."""
     return any(is_set(read(name)) for read in nodes for name in ASK_FOR_CEPH) or not any(read(POOLS) for read in nodes)
+
+
+def store_kind(nodes: Sequence[Callable[[str], Any]], facts: Sequence[Object] = ()) -> StoreKind:
+    """The store that the nodes have according to their `facts`, or else the one that the inventory asks for."""
+    if not (any(map(in_ceph, facts)) or (declares_ceph(nodes) and not any(map(in_etcd, facts)))):
+        return ETCD
+    return EXTERNAL_CEPH if any(read("ceph_external") for read in nodes[:1]) else OWN_CEPH
 
 
 def is_set(value: Any) -> bool:

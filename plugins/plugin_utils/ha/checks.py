@@ -176,7 +176,7 @@ def exposed_pools(node: Machine, inventory: Inventory) -> list[str]:
 
 def _no_fence(node: Machine, inventory: Inventory, remote: bool) -> str:
     """The sentence for a node that can't be fenced, with only the remedies that its pools allow."""
-    if not inventory.has_ceph:
+    if not inventory.store.home.fences:
         return f"without Ceph, {NO_SWITCH}"
     exposed = exposed_pools(node, inventory)
     return f"with the pool {exposed[0]}, {NO_SWITCH}" if exposed else NO_FENCE[remote]

@@ -61,7 +61,7 @@ def _check_member(node: Machine, inventory: Inventory, remote: bool) -> Iterator
         more = ", which every remote node needs" if remote else ", or ha_storage_fencing: alone"
         yield (
             "its BMC would be lost with its failure domain, and then nothing could fence it; set ha_watchdog"
-            f"{more if inventory.has_ceph else ' to its device'}."
+            f"{more if inventory.store.home.fences else ' to its device'}."
         )
 
 

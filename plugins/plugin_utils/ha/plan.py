@@ -279,7 +279,7 @@ def fence_devices(inventory: Inventory, chains: dict[str, list[list[str]]], wait
 
 def mark_is_enough(node: Machine, inventory: Inventory) -> bool:
     """Whether a full member can be fenced at the storage alone. A mark in etcd stops no write; a witness makes none."""
-    if not inventory.has_ceph:
+    if not inventory.store.home.fences:
         return node.name in inventory.witnesses
     return bool(inventory.cluster("ha_storage_fencing") == "alone")
 

@@ -91,8 +91,8 @@ def _in_use(inventory: Inventory) -> dict[str, object]:
     cluster, nodes, daemons = inventory.cluster, inventory.nodes.values(), services.needed_daemons(inventory)
     exporters = cluster("monitoring_exporters")
     return {
-        "ceph": inventory.has_ceph and not cluster("ceph_external"),
-        "etcd": not inventory.has_ceph,
+        "ceph": "osd" in inventory.store.daemons,
+        "etcd": "etcd" in inventory.store.daemons,
         "drbd": any(can.paired for can in inventory.storage_pools.values()),
         **{name: name in daemons for name in ("s3", "nfs")},
         "rpcbind": any(reserved.nfs_servers(inventory)),

@@ -227,7 +227,7 @@ def plan(inventory: Inventory, among: dict[str, frozenset[str]], options: Option
     devices = plan_osds(inventory, store["fsid"] if store["exists"] else None, problems)
     # A disk without room must not keep anybody from repairing or adding storage.
     other_work = inventory.leaving or options.repairing or options.upgrading
-    if not problems and inventory.has_ceph:
+    if not problems:
         growth.check(inventory, devices, problems.warn if other_work else problems.add)
     quotas.check(inventory, problems, only_warn=bool(other_work) and not options.restoring)
     kinds.check_devices(inventory, devices, problems)

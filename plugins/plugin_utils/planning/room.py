@@ -205,8 +205,7 @@ class Room:
 
     def advised_reserves(self) -> dict[str, int]:
         """What each node should keep from VMs, besides its huge pages."""
-        own_ceph = self.inventory.has_ceph and not self.inventory.cluster("ceph_external")
-        mons = monitors(self.inventory) if own_ceph else []
+        mons = monitors(self.inventory) if "mon" in self.inventory.store.daemons else []
         restic = restic_memory(self.inventory)
         return {
             name: advised_reserve(node.vars, self.osds[name], (node.facts or {})["memory"], monitor=name in mons)
@@ -287,7 +286,7 @@ class Room:
                     taken[name] += domain["memory"] + overhead(disks[domain["name"]])
         for room in found.left:
             if (excess := taken[room.name] - room.memory) > 0 and room.name not in self.inventory.witnesses:
-                more = ", or lower ceph_osd_memory" if self.inventory.has_ceph else ""
+                more = ", or lower ceph_osd_memory" if self.inventory.store.takes("ceph_osd_memory") else ""
                 yield f"{room.name} has {human(excess)} too little; move or shrink VMs{more}."
 
 

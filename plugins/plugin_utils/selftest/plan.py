@@ -164,8 +164,8 @@ def guest_pools(inventory: Inventory, servers: Sequence[Machine]) -> dict[str, O
 
 
 def main_pool(inventory: Inventory, cut_power: str) -> str:
-    """Return the guests' pool if there is no Ceph: the default one, unless only another allows the failover."""
-    if inventory.has_ceph:
+    """Return the guests' pool if that is outside Ceph: the default one, unless only another allows the failover."""
+    if default_pool(inventory) not in inventory.storage_pools:
         return ""
     cut = inventory.nodes[cut_power].pools if cut_power else {}
     able = [pool for pool in (default_pool(inventory), *cut) if pool in cut and not inventory.can(pool).local]

@@ -16,6 +16,7 @@ from itertools import combinations
 from statistics import mode
 
 from ansible_collections.cairn.hci.plugins.module_utils.disk import eligibility
+from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import STORED
 from ansible_collections.cairn.hci.plugins.module_utils.pools.local.setup import Survey, doomed
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import names as lvm
 from ansible_collections.cairn.hci.plugins.module_utils.pools.nfs import settings as nfs
@@ -141,7 +142,7 @@ def _check_alike(inventory: Inventory) -> Iterator[str]:
     for name, can in inventory.storage_pools.items():
         where, having = f"{POOLS}.{name}", [node for node in servers if name in node.pools]
         first = having[0]
-        if name == first_pool(inventory) and not inventory.has_ceph:
+        if name == first_pool(inventory) and inventory.store.home is STORED:
             yield mistake(where, f"{where}: without Ceph, seeds and UEFI variables are in {name}; choose another name.")
         elif name in in_ceph:
             yield mistake(where, f"{where}: Ceph has a pool of this name; choose another.")
@@ -303,7 +304,7 @@ def _group(device: Object) -> str | None:
 def _check_vm(vm: Machine, inventory: Inventory) -> Iterator[str]:
     """Refuse what the pools of a VM's disks can't do."""
     # Without Ceph, no other pool would help.
-    is_mirrored = vm.get("vm_mirror") and inventory.has_ceph
+    is_mirrored = vm.get("vm_mirror") and inventory.store.home.mirroring
     for number, disk in enumerate(vm_disks(vm, inventory)):
         if disk["pool"] not in inventory.storage_pools:
             continue
@@ -313,7 +314,7 @@ def _check_vm(vm: Machine, inventory: Inventory) -> Iterator[str]:
             ("vm_mirror", is_mirrored and not can.mirroring, "can't be mirrored to a second cluster"),
             ("vm_ha", "vm_ha" in vm.given and protected(vm, inventory) and can.local, "allows no failover"),
         )
-        example = f", such as {first_pool(inventory)}" if inventory.has_ceph else ""
+        example = f", such as {first_pool(inventory)}" if pools(inventory) else ""
         for variable, _refused, lack in (wish for wish in wishes if wish[1]):
             yield mistake(
                 variable,
@@ -360,7 +361,7 @@ def _check_pair(vm: Machine, inventory: Inventory) -> Iterator[str]:
 
 def check_vms(inventory: Inventory, problems: Problems) -> None:
     """Check the VMs against their pools, and say which lose their failover, or are left alone."""
-    if not inventory.has_ceph and problems.mentions(DEFAULT_POOL):
+    if inventory.store.takes(DEFAULT_POOL) and problems.mentions(DEFAULT_POOL):
         return  # Nobody knows in which pools their disks are.
     bad = problems.hosts()
     for vm in (vm for vm in inventory.present() if vm.name not in bad):

@@ -25,7 +25,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm import storage_vms
 
 def plan_osds(inventory: Inventory, fsid: str | None, problems: Problems) -> dict[str, list[Object]]:
     """The disks of each node that are or will be OSDs."""
-    if inventory.cluster("ceph_external") or not inventory.has_ceph:
+    if "osd" not in inventory.store.daemons:
         return {name: [] for name in inventory.nodes}
     wrong = Problems()
     devices = {name: _osds(node, fsid, wrong) for name, node in inventory.nodes.items()}

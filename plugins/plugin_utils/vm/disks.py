@@ -197,7 +197,7 @@ def check_missing(inventory: Inventory, problems: Problems) -> None:
 def _with_unseen_disks(inventory: Inventory) -> dict[str, str]:
     """The VMs with a disk that looks new, but may be in a silent pool or on another node, each with that reason."""
     if inventory.answered() and is_blind(inventory) and _has_vms(inventory):
-        reason = f"{'Ceph' if inventory.has_ceph else 'etcd'} did not tell which disks exist; run this again"
+        reason = f"{inventory.store.name} did not tell which disks exist; run this again"
         return dict.fromkeys((vm.name for vm in inventory.ordinary_vms()), reason)
     return _in_silent_places(inventory)
 
@@ -316,7 +316,9 @@ def dropped_pools(inventory: Inventory) -> list[str]:
 
 def check_pools(inventory: Inventory, problems: Problems) -> None:
     """Check that no pool with images is removed, and that VMs have a pool for their disks."""
-    for name in dropped_pools(inventory) if inventory.has_ceph else ():
+    if not inventory.store.takes("ceph_pools"):
+        return
+    for name in dropped_pools(inventory):
         problems.add(
             "", mistake("ceph_pools", f"ceph_pools: {name} still has images; list it until they are moved or removed.")
         )
@@ -331,8 +333,7 @@ def check_pools(inventory: Inventory, problems: Problems) -> None:
                     "force: true to destroy them.",
                 ),
             )
-    homeless = inventory.has_ceph and not pools(inventory)
-    if homeless and any(vm_disks(vm, inventory) for vm in inventory.ordinary_vms()) and not problems:
+    if not pools(inventory) and any(vm_disks(vm, inventory) for vm in inventory.ordinary_vms()) and not problems:
         problems.add(
             "", mistake("ceph_pools", "ceph_pools has no pool for the disks of VMs; add one, such as vms: {}.")
         )

@@ -61,7 +61,7 @@ def complete_mirror(inventory: Inventory, problems: Problems) -> None:
         problems.add("", error.sentence)
         return
     for vm in inventory.ordinary_vms():
-        if vm.get("vm_mirror") and not inventory.has_ceph:
+        if vm.get("vm_mirror") and not inventory.store.home.mirroring:
             problems.add(vm.name, mistake("vm_mirror", "vm_mirror needs Ceph, and this cluster has none; remove it."))
         elif vm.get("vm_mirror") and inventory.mirror is None:
             problems.add(

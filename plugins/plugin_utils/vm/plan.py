@@ -165,7 +165,7 @@ class VmPlan:
 
     def images(self) -> list[Object]:
         """The base images, each with the protected snapshot from which disks are cloned."""
-        if not self.inventory.has_ceph:
+        if not self.inventory.store.home.linked_clones:
             return self.image_files()
         snapshot = {"pool": self.pool, "snapshots": [SNAPSHOT], "protected": [SNAPSHOT]}
         return [
@@ -189,7 +189,7 @@ class VmPlan:
     def copied_from(self, image: str) -> Object:
         """The options of rbd_image for a disk that is made from one of vm_images."""
         name = base_name(image, self.inventory.images[image])
-        if self.inventory.has_ceph:
+        if self.inventory.store.home.linked_clones:
             return {"clone_of": f"{self.pool}/{name}@{SNAPSHOT}"}
         return {"source": f"{IMAGE_FILES}/{name}", "format": "qcow2"}
 
@@ -481,7 +481,8 @@ class VmPlan:
 
     def medium(self, image: str) -> Object:
         """Where a CD drive finds a base image."""
-        return {"pool": self.pool, "image": image} if self.inventory.has_ceph else {"file": f"{IMAGE_FILES}/{image}"}
+        in_home = self.inventory.store.home.linked_clones
+        return {"pool": self.pool, "image": image} if in_home else {"file": f"{IMAGE_FILES}/{image}"}
 
     def changes(self, vm: Machine) -> list[str]:
         """The sizes of a VM that differ from those on its node."""

@@ -18,16 +18,19 @@ from cairn.words import natural
 STATES = {NVRAM: "the UEFI variables", TPM: "the TPM"}
 
 
+def _ceph_pools(declared: Declared) -> list[str]:
+    """Return those of ceph_pools that can have disks."""
+    pools = next((node["ceph_pools"] for node in declared.nodes.values() if node.get("ceph_pools")), None) or {}
+    there = {name: options or {} for name, options in pools.items() if (options or {}).get("state") != "absent"}
+    ceph = [name for name, options in there.items() if (options.get("application") or "rbd") == "rbd"] or [HOME]
+    return ceph if declared.store.takes("ceph_pools") else []
+
+
 def pools_of(declared: Declared) -> list[str]:
     """Return the pools that can have disks; the usual one first."""
     others = sorted({name for node in declared.nodes.values() for name in node.get("storage_pools") or ()})
-    if not declared.has_ceph:
-        usual = {node.get("storage_default_pool") for node in declared.nodes.values()}
-        return sorted(others, key=lambda name: name not in usual)
-    pools = next((node["ceph_pools"] for node in declared.nodes.values() if node.get("ceph_pools")), None) or {}
-    there = {name: options or {} for name, options in pools.items() if (options or {}).get("state") != "absent"}
-    ceph = [name for name, options in there.items() if (options.get("application") or "rbd") == "rbd"] or ["vms"]
-    return ceph + others
+    usual = {node.get("storage_default_pool") for node in declared.nodes.values()}
+    return _ceph_pools(declared) + sorted(others, key=lambda name: name not in usual)
 
 
 def part(image: str) -> str:
@@ -45,7 +48,7 @@ def images_of(declared: Declared, vm: str, stored: Collection[str] | None = None
     values, first = declared.vms.get(vm), pools_of(declared)[0]
     if not values or values["vm_state"] == "absent":
         return []
-    disks, home = disks_of(values), first if declared.has_ceph else HOME
+    disks, home = disks_of(values), next(iter(_ceph_pools(declared)), HOME)
     found = [f"{one.get('pool') or first}/{vm}.{name}" for one, name in zip(disks, disk_names(disks), strict=True)]
     if stored and any(image in stored for image in found):
         return found + [image for kind in STATES if (image := f"{home}/{vm}.{kind}") in stored]

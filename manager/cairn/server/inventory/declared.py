@@ -11,7 +11,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities impor
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import flavours
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, default_pool
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import listed
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import declares_ceph
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import StoreKind, store_kind
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import new_name
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import guest
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import written_disks
@@ -57,9 +57,9 @@ class Declared:
         return {name: vm.get("ansible_host", name) for name, vm in self.vms.items() if vm.get("vm_monitoring")}
 
     @property
-    def has_ceph(self) -> bool:
-        """Whether the nodes have Ceph."""
-        return declares_ceph([node.get for node in self.nodes.values()])
+    def store(self) -> StoreKind:
+        """The kind of the cluster's store."""
+        return store_kind([node.get for node in self.nodes.values()])
 
     @property
     def runs_vms(self) -> bool:

@@ -8,7 +8,7 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import declares_ceph
+from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import StoreKind, store_kind
 
 from cairn.server.cluster.news.ceph import Ceph
 from cairn.server.cluster.news.domains import Definition
@@ -49,6 +49,6 @@ class Known:
         return replace(self, machines=machines, unheard=frozenset(unknown), **unknown)
 
     @property
-    def has_ceph(self) -> bool:
-        """Whether the inventory has Ceph. Preflight refuses one that differs from its cluster in that."""
-        return declares_ceph([node.get for node in self.nodes.values()])
+    def store(self) -> StoreKind:
+        """The store of the inventory. Preflight refuses one that differs from its cluster in that."""
+        return store_kind([node.get for node in self.nodes.values()])

@@ -26,7 +26,7 @@ from cairn.server.cluster.news.known import Known
 
 def nodes_for_pairs(known: Known) -> set[str] | None:
     """Return the nodes that have the pool of a disk that names none; None unless VMs in that pool have a pair."""
-    if known.has_ceph:
+    if not known.store.takes(DEFAULT_POOL):
         return None
     declared = {name: node.get(POOLS) or {} for name, node in known.nodes.items()}
     named = (node.get(DEFAULT_POOL) for node in known.nodes.values())

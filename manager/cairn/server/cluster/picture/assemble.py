@@ -30,14 +30,14 @@ def assemble(known: Known, now: datetime, before: State | None) -> State:
         busy=known.pacemaker is not None and known.pacemaker.busy,
         nodes=list(since(nodes(known), before.nodes if before else [], now)),
         vms=list(since(Vms(known), before.vms if before else [], now)),
-        store="Ceph" if known.has_ceph else "etcd",
-        storage=in_ceph(known) if known.has_ceph else without_ceph(known, others),
+        store=known.store.name,
+        storage={"Ceph": in_ceph, "etcd": without_ceph}[known.store.name](known, others),
         other_pools=others,
         routers=known.routers,
     )
 
 
-def in_ceph(known: Known) -> Storage:
+def in_ceph(known: Known, _pools: list[OtherPool]) -> Storage:
     """Return Ceph as a whole."""
     storage = known.ceph.storage() if known.ceph else Storage(answers=False)
     storage.external = any(node.get("ceph_external") for node in known.nodes.values())

@@ -71,7 +71,7 @@ def _cluster(known: Known, state: State) -> Iterator[Found]:
     elif answering and _watched(known) and "pacemaker" not in known.unheard:
         yield pacemaker.SILENT
     if answering and not state.storage.answers and known.unheard.isdisjoint(("ceph", "etcd")):
-        yield ceph.SILENT if known.has_ceph else etcd.SILENT
+        yield {"Ceph": ceph.SILENT, "etcd": etcd.SILENT}[state.store]
 
 
 def _nodes(known: Known, state: State) -> Iterator[Found]:

@@ -29,7 +29,6 @@ MORE = (
     *("installer_wipe", "ceph_osd_wipe", "ceph_osd_db_devices"),
     *("network_bridges", "network_bonds", "network_vlans", "network_storage", "network_cluster"),
 )
-OF_CEPH = ("ceph_", "network_cluster")
 router = APIRouter()
 
 
@@ -58,7 +57,7 @@ def accept(view: Look, address: str, host_key: Annotated[str, Form()]) -> Respon
 def _fields(view: View) -> dict[str, Field]:
     """Return the fields for the node's variables."""
     declared = view.parts.inventory.declared()
-    names = [name for name in (*FIRST, *MORE) if declared.has_ceph or not name.startswith(OF_CEPH)]
+    names = filter(declared.store.takes, (*FIRST, *MORE))
     fields = {name: field_of(name, declared.specs[name]) for name in names}
     first = {name: words for name, words in FIRST.items() if name in fields}
     return fields | {name: replace(fields[name], label=label, help=text) for name, (label, text) in first.items()}

@@ -74,7 +74,7 @@ def declared_pools(view: View) -> dict[str, dict[str, Any]]:
     """Return the options of each pool with its kind; those of the first node that has it."""
     found: dict[str, dict[str, Any]] = {}
     for node in view.declared.nodes.values():
-        ceph = node.get("ceph_pools") if view.declared.has_ceph else None
+        ceph = node.get("ceph_pools") if view.declared.store.takes("ceph_pools") else None
         own = {name: {**(options or {}), "kind": CEPH} for name, options in (ceph or {}).items()}
         for name, options in (own | (node.get("storage_pools") or {})).items():
             if options and options.get("kind") in KINDS and options.get("state") != "absent":
@@ -104,7 +104,7 @@ def listed(view: View) -> dict[str, Any]:
     return {
         "pools": declared_pools(view),
         "usual": next(iter(pools_of(view.declared)), ""),
-        "kinds": {kind: one for kind, one in KINDS.items() if kind != CEPH or view.declared.has_ceph},
+        "kinds": {kind: one for kind, one in KINDS.items() if view.declared.store.takes(_variable(kind))},
     }
 
 
@@ -115,10 +115,10 @@ def create(view: View, kind: str) -> SetupForm:
         raise Missing(f"There are no pools of the kind {kind}.")
     (title, _about, fields), variable, there = KINDS[kind], _variable(kind), list(declared_pools(view))
     fixed: dict[Keys, Any] = {(variable, ""): {} if kind == CEPH else {"kind": kind}}
-    if not view.declared.has_ceph and len(there) == 1:
+    if view.declared.store.takes("storage_default_pool") and len(there) == 1:
         fixed["storage_default_pool",] = there[0]
     can, fencing = CAPABILITIES[kind], {node.get(FENCING) for node in view.declared.nodes.values()}
-    if view.declared.has_ceph and not (can.local or can.fences) and fencing != {"with"}:
+    if view.declared.store.home.fences and not (can.local or can.fences) and fencing != {"with"}:
         fixed[FENCING,] = "with"
     remarks = [SWITCHED_OFF] if (FENCING,) in fixed else []
     return SetupForm(f"New pool: {title}", (variable,), fields, (), WITHIN, NAME, there, fixed, "Create", remarks)
