@@ -76,8 +76,10 @@ def uncached_image(pool: str, name: str, seconds: int) -> Iterator[Any]:
 
 def open_elsewhere(xml: str, seconds: int) -> bool:
     """Whether another node has a disk of a domain open. The watch of a dead node expires after 30 s."""
+    if not (sources := ElementTree.fromstring(xml).findall("devices/disk/source[@protocol='rbd']")):
+        return False
     with client(seconds) as ceph:
-        for source in ElementTree.fromstring(xml).iterfind("devices/disk/source[@protocol='rbd']"):
+        for source in sources:
             pool, _slash, image = source.get("name", "").partition("/")
             with ceph.open_ioctx(pool) as ioctx, rbd.Image(ioctx, image) as opened:
                 if len({watcher["addr"].rpartition(":")[0] for watcher in opened.watchers_list()}) > 1:

@@ -15,7 +15,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.agent.ceph_disks import 
 from ansible_collections.cairn.hci.plugins.module_utils.agent.unfence import serves
 from ansible_collections.cairn.hci.plugins.module_utils.agent.volumes import silence
 from ansible_collections.cairn.hci.plugins.module_utils.basics import libvirt, say
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph
 
 # Seconds that Ceph has to answer.
 PATIENCE = 10
@@ -40,7 +39,7 @@ def check_disks(xml: str) -> None:
     """
     deadline = time.monotonic() + DEAD_SECONDS
     try:
-        while has_ceph() and open_elsewhere(xml, PATIENCE):
+        while open_elsewhere(xml, PATIENCE):
             if time.monotonic() > deadline:
                 raise Failure("another node has its disks open")
             time.sleep(1)

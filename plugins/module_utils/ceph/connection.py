@@ -129,6 +129,7 @@ class Cluster:
 
     def __init__(self, params: Object) -> None:
         """Take the options of the documentation fragment `cairn.hci._ceph`."""
+        self.params = params
         self.conf: str = params["conf"]
         self.client: str = params["client"]
         self.keyring: str | None = params.get("keyring")

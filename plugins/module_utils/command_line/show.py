@@ -19,11 +19,9 @@ from functools import partial
 from threading import Thread
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.command_line.ceph import ceph_health
-from ansible_collections.cairn.hci.plugins.module_utils.command_line.common import table
+from ansible_collections.cairn.hci.plugins.module_utils.command_line.common import context, table
 from ansible_collections.cairn.hci.plugins.module_utils.ha.state import ManagedVm, is_installed, missing_in, vms_in
 from ansible_collections.cairn.hci.plugins.module_utils.health import pacemaker as rules
-from ansible_collections.cairn.hci.plugins.module_utils.health.etcd import etcd_problems
 from ansible_collections.cairn.hci.plugins.module_utils.health.pools import pool_cells, pool_problems, seen_pools
 from ansible_collections.cairn.hci.plugins.module_utils.health.work import work_problems
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import is_arriving
@@ -33,12 +31,12 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.state import sta
 from ansible_collections.cairn.hci.plugins.module_utils.look.health import interrupted_work
 from ansible_collections.cairn.hci.plugins.module_utils.look.pacemaker import state
 from ansible_collections.cairn.hci.plugins.module_utils.look.pools import rooms
+from ansible_collections.cairn.hci.plugins.module_utils.look.store import reader
 from ansible_collections.cairn.hci.plugins.module_utils.node.members import members
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claims
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import sleep
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, warn
-from ansible_collections.cairn.hci.plugins.module_utils.store import etcd_report
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph, open_store
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
 from ansible_collections.cairn.hci.plugins.module_utils.units import human, natural
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.verb import REFUSED, Answer
 
@@ -236,20 +234,15 @@ def list_tasks(given: Namespace) -> Answer:
     return Answer(found, task_lines(found))
 
 
-def etcd_health() -> Object:
-    """Return the state of the store of a cluster without Ceph, in the shape of Ceph's."""
-    found = etcd_report.report()
-    health = f"{len(found['quorum'])} of {len(found['members'])} members of etcd are in quorum"
-    return {"health": health, "checks": [one.text for one in etcd_problems(found)]}
-
-
 def status(_given: Namespace) -> Answer:
     """Show the cluster, and what needs somebody."""
-    store, ask = ("Ceph", partial(ceph_health, CONNECT_SECONDS)) if has_ceph() else ("etcd", etcd_health)
-    picture = Picture(**{store: ask}, Tasks=tasks, Pools=rooms, Work=interrupted_work)
-    storage, doing = picture.answers.get(store, {"health": "unknown", "checks": []}), picture.answers.get("Tasks", [])
+    store = reader()
+    ask = {store.name: lambda: store.summary(context().options(timeout=CONNECT_SECONDS))}
+    picture = Picture(**ask, Tasks=tasks, Pools=rooms, Work=interrupted_work)
+    storage = picture.answers.get(store.name, {"health": "unknown", "checks": []})
+    doing = picture.answers.get("Tasks", [])
     vms, nodes, moving = picture.vms(), picture.nodes(), picture.ha.get("migrations", {})
-    problems = [*picture.troubles(), *(f"Ceph: {one}" if has_ceph() else one for one in storage["checks"])]
+    problems = [*picture.troubles(), *(store.prefix + one for one in storage["checks"])]
     problems += [one.text for one in work_problems(picture.answers.get("Work", [])) if one.fails]
     pools = seen_pools({os.uname().nodename: picture.answers.get("Pools", {})})
     problems += [one.text for one in pool_problems(pools)]

@@ -37,8 +37,3 @@ def set_availability(options: Object, node: str, availability: str, *, leave_vms
     item = {"name": node, "availability": availability, "attributes": None, "state": "present"}
     [found] = apply(ClusterNodes, options | {"leave_domains": leave_vms}, [item]).objects
     return NodeVms(found["vms"], found["returning_vms"])
-
-
-def storage_blockers(options: Object, node: str) -> list[str]:
-    """Return why Ceph or etcd can't do without a node."""
-    return list(ClusterNodes(options).storage_blockers({node}))

@@ -14,7 +14,7 @@ from collections.abc import Mapping
 from ansible_collections.cairn.hci.plugins.module_utils.basics import external_settings
 from ansible_collections.cairn.hci.plugins.module_utils.ceph import report as ceph_report
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster, CommandError
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import external_state, is_healthy, to_dict
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import checks, external_state, is_healthy, to_dict
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.progress import copying
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.health.backups import backup_state
@@ -29,6 +29,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.store.opener import home
 
 # The facts of the cluster on a node that can't ask it.
 NO_CLUSTER = rbd_report.NOTHING
+# Ceph's health checks with which disks may hang. A migration would fail.
+STALLED = {"PG_AVAILABILITY", "SLOW_OPS", "OSD_FULL", "POOL_FULL"}
 
 
 def daemons() -> Object:
@@ -42,7 +44,7 @@ def can_ask(conf: str) -> bool:
     return bool(ceph_report.mon_store() or external_settings(conf))
 
 
-def contents(*, objects: bool) -> Object:
+def contents(objects: bool) -> Object:
     """Return the images, and what the registry says of the VMs; with `objects`, also what the roles compare."""
 
     def of_vms(cluster: Cluster, with_images: set[str]) -> Object:
@@ -101,3 +103,20 @@ def query_ceph(params: Object) -> Object:
         ceph["backups"] = backup_state(CephConnection(cluster), [pool["name"] for pool in ceph["pools"]])
         ceph["notes"] += ceph["backups"]["problems"]
     return ceph
+
+
+def health(options: Object) -> Object:
+    """Return what the monitors say, which they also tell a node that only has the guests' key."""
+    with Cluster(options) as cluster:
+        return dict(cluster.command({"prefix": "health"}))
+
+
+def summary(options: Object) -> Object:
+    """Return Ceph's health, and its checks."""
+    found = health(options)
+    return {"health": found["status"], "checks": checks(found)}
+
+
+def stalls(options: Object) -> list[str]:
+    """Return a sentence for each check that means that I/O waits."""
+    return [f"Ceph reports {name}." for name in health(options)["checks"] if name in STALLED]

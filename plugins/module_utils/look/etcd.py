@@ -1,20 +1,29 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a look finds of etcd, and of the backups that are recorded there.
+"""What a look finds of etcd, and of the VMs and backups that are recorded there, in the shape of Ceph's answers.
 
 Private to the collection.
 """
 
 from __future__ import annotations
 
+import json
+
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.health.backups import backup_state
 from ansible_collections.cairn.hci.plugins.module_utils.health.etcd import SILENT, etcd_problems
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.libvirt.registry import interfaces
+from ansible_collections.cairn.hci.plugins.module_utils.look.ceph import NO_CLUSTER
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ADDRESSES, HELD
+from ansible_collections.cairn.hci.plugins.module_utils.pools.stored.table import Table
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.store import etcd_report
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import connection, home_pool
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import connection, home_pool, options_here
+
+# To wait for the store, which this run may be about to repair.
+ANSWER_SECONDS = 5
 
 
 def query_etcd(params: Object) -> Object:
@@ -35,3 +44,33 @@ def query_etcd(params: Object) -> Object:
         backups = backup_state(stores, [home_pool()])
     state = {key: found[key] for key in ("members", "quorum", "alarms", "size")}
     return state | {"healthy": bool(healthy), "backups": backups, "notes": list(backups["problems"])}
+
+
+def summary(_options: Object) -> Object:
+    """Return how many members are in quorum, and the problems."""
+    found = etcd_report.report()
+    health = f"{len(found['quorum'])} of {len(found['members'])} members of etcd are in quorum"
+    return {"health": health, "checks": [one.text for one in etcd_problems(found)]}
+
+
+def redundancy() -> Object:
+    """Return whether etcd `answers`, and what is `missing`."""
+    found = etcd_report.report()
+    return {"answers": bool(found["quorum"]), "missing": [one.text for one in etcd_problems(found)]}
+
+
+def contents(_objects: bool) -> Object:
+    """Return the stored volumes, the addresses in seeds, and what the registry says. All are None without answer."""
+    try:
+        with connection(options_here(ANSWER_SECONDS)) as stores, stores.store(home := home_pool()) as store:
+            entries = {f"{home}/{name}": entry for name, entry in Table(home, store).entries().items()}
+            of_vms = interfaces(stores, {home})
+    except ResourceError:
+        return NO_CLUSTER
+    notes = {path.removesuffix(HELD): json.loads(entry.notes.get(ADDRESSES, "{}")) for path, entry in entries.items()}
+    return NO_CLUSTER | {
+        "images": {path: entry.size for path, entry in entries.items()},
+        "image_hardware": {},
+        "seed_addresses": {path: found for path, found in notes.items() if found and path.endswith(".seed")},
+        **of_vms,
+    }

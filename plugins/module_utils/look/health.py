@@ -18,18 +18,16 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.monitors import standing_still
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.state import state_of
 from ansible_collections.cairn.hci.plugins.module_utils.look import pools
-from ansible_collections.cairn.hci.plugins.module_utils.look.ceph import can_ask, query_ceph
-from ansible_collections.cairn.hci.plugins.module_utils.look.etcd import query_etcd
-from ansible_collections.cairn.hci.plugins.module_utils.look.node import store_facts
 from ansible_collections.cairn.hci.plugins.module_utils.look.ovn import query_ovn
 from ansible_collections.cairn.hci.plugins.module_utils.look.pacemaker import describe_cluster, is_at_rest
+from ansible_collections.cairn.hci.plugins.module_utils.look.store import reader
 from ansible_collections.cairn.hci.plugins.module_utils.network import evpn, protection
 from ansible_collections.cairn.hci.plugins.module_utils.node import causes, system
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claims, stamps
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.report import ROOT, alive
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, read_current
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph, open_store
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
 from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
 
 
@@ -80,14 +78,14 @@ def certificates(asked: Object) -> list[Object]:
 
 def volumes(_asked: Object) -> Object | None:
     """Return the volumes that are `stored` in Ceph or the store, and those `needed` by each of Pacemaker's VMs."""
-    found = store_facts(objects=False)
+    found = reader().contents(False)
     return None if found["images"] is None else {"stored": list(found["images"]), "needed": found["vm_volumes"]}
 
 
 def store_query() -> tuple[str, Callable[[Object], Object]]:
     """Return the name of this cluster's store in a result, and how to ask for its state."""
-    name, query = ("ceph", query_ceph) if has_ceph() else ("etcd", query_etcd)
-    return name, lambda asked: query(asked) | {"interrupted": interrupted_work()}
+    store = reader()
+    return store.name.lower(), lambda asked: store.query(asked) | {"interrupted": interrupted_work()}
 
 
 def interrupted_work() -> list[Object]:
@@ -131,7 +129,7 @@ def known(asked: Object) -> Object:
     def parts() -> Iterator[tuple[str, Callable[[Object], object]]]:
         if asked["pacemaker"] and alive("run/corosync.pid", ROOT):
             yield "ha", describe_cluster
-        if not has_ceph() or can_ask(asked["conf"]):
+        if reader().can_ask(asked["conf"]):
             yield store, ask_store
         if store in found:
             yield "certificates", certificates

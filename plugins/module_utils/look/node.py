@@ -14,8 +14,9 @@ from ansible_collections.cairn.hci.plugins.module_utils import library
 from ansible_collections.cairn.hci.plugins.module_utils.base_images import images as node_images
 from ansible_collections.cairn.hci.plugins.module_utils.disk import attachment, block_device, lsblk
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt import report as libvirt_report
-from ansible_collections.cairn.hci.plugins.module_utils.look import pools, stored
-from ansible_collections.cairn.hci.plugins.module_utils.look.ceph import NO_CLUSTER, contents, daemons
+from ansible_collections.cairn.hci.plugins.module_utils.look import pools
+from ansible_collections.cairn.hci.plugins.module_utils.look.ceph import NO_CLUSTER, daemons
+from ansible_collections.cairn.hci.plugins.module_utils.look.store import reader
 from ansible_collections.cairn.hci.plugins.module_utils.mirror import report as mirror_report
 from ansible_collections.cairn.hci.plugins.module_utils.network import links, protection
 from ansible_collections.cairn.hci.plugins.module_utils.node import bmc as node_bmc
@@ -71,22 +72,17 @@ def describe_pool_devices(pool: str, patterns: list[str]) -> Object:
         return {"devices": [], "error": str(error)}
 
 
-def store_facts(*, objects: bool) -> Object:
-    """Return what Ceph has of the VMs; without Ceph, what the store has."""
-    return contents(objects=objects) if has_ceph() else stored.contents()
-
-
 def own_images() -> Object:
     """Return the images that a node of a cluster without Ceph has."""
-    return {} if has_ceph() else {"image_files": node_images.names_here()}
+    return {"image_files": node_images.names_here()} if reader().image_files else {}
 
 
 def cluster_facts(params: Object, monitors: list[str], *, thorough: bool) -> Object:
     """Return what the node's cluster has, and the VMs of the second one."""
-    found = store_facts(objects=thorough) if params["images"] else NO_CLUSTER
+    found = reader().contents(thorough) if params["images"] else NO_CLUSTER
     found = found | own_images() | {"pools": pools.report() if params["images"] else None}
-    store = {"has_ceph": has_ceph(), "etcd": etcd_report.report()}
     found["pool_devices"] = {name: describe_pool_devices(name, one) for name, one in params["pool_devices"].items()}
+    store = {"has_ceph": has_ceph(), "etcd": etcd_report.report()}
     return {**found, **store, "mirror": mirror_report.report(params["mirror"], monitors)}
 
 
@@ -148,7 +144,7 @@ def facts(params: Object) -> Object:
 def vm_facts(params: Object) -> Object:
     """Return only what changes with the VMs, and the playbook that has the cluster's lock."""
     found = libvirt_report.libvirt(None)
-    of_cluster = (store_facts(objects=False) if params["images"] else {}) | own_images()
+    of_cluster = (reader().contents(False) if params["images"] else {}) | own_images()
     return {**of_cluster, "pools": pools.report(), "domains": found["domains"], "locked_by": node_lock.current_holder()}
 
 

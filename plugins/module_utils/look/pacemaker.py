@@ -9,11 +9,10 @@ Private to the collection.
 from __future__ import annotations
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
-from ansible_collections.cairn.hci.plugins.module_utils.look.ceph import stale_locks
+from ansible_collections.cairn.hci.plugins.module_utils.look.store import reader
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves, sleep, underway
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import BMC, fence_levels, resource_id
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph
 
 
 def state() -> Object:
@@ -53,9 +52,9 @@ def describe_cluster(params: Object) -> Object:
 
     wait(at_rest, params["wait"])
     locks = []
-    if params["disks"] and has_ceph():
+    if params["disks"]:
         running = {name: one["nodes"] for name, one in found["resources"].items()}
         nodes = {vm: next(iter(running.get(resource_id(vm), [])), "") for vm in params["disks"].values()}
         where = {vm: params["addresses"].get(node) for vm, node in nodes.items()}
-        locks = stale_locks(params, where)
+        locks = reader().stale_locks(params, where)
     return found | {"stale_locks": locks}

@@ -12,11 +12,9 @@ import os
 from collections.abc import Iterator
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
-from ansible_collections.cairn.hci.plugins.module_utils.health.etcd import etcd_problems
+from ansible_collections.cairn.hci.plugins.module_utils.look.store import reader
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.store import etcd_report
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph
 
 PAUSE_SECONDS = 2
 # A sentence names no more volumes than this.
@@ -43,9 +41,7 @@ def query_redundancy(params: Object) -> Object:
     found: Object = {}
 
     def is_whole() -> bool:
-        etcd = None if has_ceph() else etcd_report.report()
-        found["answers"] = etcd is None or bool(etcd["quorum"])
-        found["missing"] = [one.text for one in etcd_problems(etcd)] if etcd else []
+        found.update(reader().redundancy())
         if found["answers"]:
             found["missing"] += single_copies(os.uname().nodename)
         return not found["missing"]

@@ -21,11 +21,9 @@ from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection impor
 )
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import failing_moves
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
-    ceph,
     cib_migrations,
     cli,
     drain,
-    etcd,
     moves,
     ownership,
     sleep,
@@ -40,7 +38,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import (
     ResourceError,
     remove,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph
+from ansible_collections.cairn.hci.plugins.module_utils.store import opener
 
 STATES = ("online", "standby", "maintenance", "unclean")
 
@@ -174,7 +172,7 @@ class ClusterNodes(Resource):
 
     def storage_blockers(self, down: set[str]) -> Iterator[str]:
         """Yield a sentence if the storage can't do without these nodes."""
-        return ceph.blockers(self.params, down) if has_ceph() else etcd.blockers(down)
+        return opener.connection(self.params).blockers(down)
 
     # -- planning and acting
 

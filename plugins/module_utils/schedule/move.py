@@ -22,10 +22,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import T
 from ansible_collections.cairn.hci.plugins.module_utils.command import say
 from ansible_collections.cairn.hci.plugins.module_utils.hours import open_since
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.load import measure_load
+from ansible_collections.cairn.hci.plugins.module_utils.look.store import reader
 from ansible_collections.cairn.hci.plugins.module_utils.node import lock
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import (
     balance,
-    ceph,
     cli,
     drain,
     moves,
@@ -40,7 +40,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.node import Cl
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, converge
 from ansible_collections.cairn.hci.plugins.module_utils.schedule import need
 from ansible_collections.cairn.hci.plugins.module_utils.schedule.switch import run_agent, set_stage
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph
 
 # What others are told when this has the lock.
 SCHEDULE = "the schedule (ha_sleep, ha_balance)"
@@ -53,8 +52,6 @@ MORNING = timedelta(hours=1)
 # Without ha_balance, the cluster is only balanced after a node has woken up.
 DEFAULTS: Object = {"hours": [], "most": None, "tolerance": TOLERANCE, "measure_seconds": MEASURE}
 OPTIONS: Object = {"timeout": 30, "leave_domains": False, "storage_vms": []}
-# Ceph's health checks with which disks may hang. A migration would fail.
-STALLED = {"PG_AVAILABILITY", "SLOW_OPS", "OSD_FULL", "POOL_FULL"}
 
 
 class ComputeNodes(ClusterNodes):
@@ -124,8 +121,7 @@ def unrest(cib: Element, shown: Element) -> Iterator[str]:
     if why := sleep.halted(cib):
         yield why
     yield from need.absences(cib, shown)
-    if has_ceph():
-        yield from (f"Ceph reports {name}." for name in ceph.health(CONNECTION)["checks"] if name in STALLED)
+    yield from reader().stalls(CONNECTION)
 
 
 def reasons_to_stay(cib: Element, shown: Element, name: str) -> Iterator[str]:

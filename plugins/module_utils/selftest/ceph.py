@@ -14,15 +14,14 @@ from contextlib import contextmanager, suppress
 
 from ansible_collections.cairn.hci.plugins.module_utils.benchmark.storage import unfit_reasons
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import librados
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.flag import CephFlags
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
-from ansible_collections.cairn.hci.plugins.module_utils.osd import map as osd_map
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.image import Images
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.write import delete_image
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.apply import apply
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import Fault, failed, held
+from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import down_osds
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent
 
 # Ceph keeps the watch of a guest that has lost its node for 30 s.
@@ -47,15 +46,9 @@ def check_ceph(storage: Storage) -> Object:
     return held("cluster", "Ceph", status["health"]["status"])
 
 
-def set_noout(node: str, state: str) -> None:
-    """Tell Ceph whether to wait for the OSDs of a node."""
-    apply(CephFlags, [{"name": "noout", "node": node, "state": state}])
-
-
 def has_osds(storage: Storage, node: str) -> bool:
     """Whether all OSDs of a node are up that should be."""
-    osds = [] if storage.cluster.external else osd_map.read(storage.cluster).values()
-    return all(osd["up"] for osd in osds if osd["host"] == node and osd["in"])
+    return bool(storage.cluster.external) or not down_osds(storage.cluster, node)
 
 
 def guest_options(storage: Storage, fsid: str) -> Object:

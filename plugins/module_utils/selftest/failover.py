@@ -46,8 +46,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import 
     skipped,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.snapshots import timed
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.store import await_return, set_away
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.store import await_return
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import connection, has_ceph
 
 OURS = f"{moves.DRAINED}selftest..own"
 BAN = "cairn-selftest-ban"
@@ -118,7 +118,7 @@ def drain_node(guests: Guests, node: str) -> str:
         if drain.availability(cli.query(), node) != "drained":
             change_cib(gone=[OURS])
         raise Fault("drain_refused", str(error), "Remove what blocks the drain, or choose another node.") from error
-    set_away(node, away=True)
+    connection(CONNECTION).set_away(node, away=True)
     await_moves(begin)
     return f"VMs moved beside the guest: {sum(vm.place == node for vm in vms.values()) - 1}"
 
@@ -278,7 +278,7 @@ def undrain_node(guests: Guests, node: str) -> str:
     try:
         await_moves(begin)
     finally:
-        set_away(node, away=False)
+        connection(CONNECTION).set_away(node, away=False)
         vms = set_availability(options_of(guests), node, "active").running
     if fault:
         raise fault

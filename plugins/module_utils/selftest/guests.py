@@ -30,8 +30,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.selftest import ceph, is
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.agent import Agent
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.apply import apply
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.disks import MAIN, Disk
+from ansible_collections.cairn.hci.plugins.module_utils.selftest.store import guest_options
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph
 from ansible_collections.cairn.hci.plugins.module_utils.tiny import mark
 
 MEMORY = "128MiB"
@@ -128,10 +128,7 @@ class Guests:
     @property
     def options(self) -> Object:
         """Return the options that all guests share."""
-        return {
-            **(ceph.guest_options(self.finder.storage, self.plan["fsid"]) if has_ceph() else {}),
-            "domain_type": self.plan["domain_type"],
-        }
+        return guest_options(self.finder.storage, self.plan["fsid"]) | {"domain_type": self.plan["domain_type"]}
 
     def import_base(self, path: str) -> None:
         """Import the image of which all disks are clones."""

@@ -9,7 +9,7 @@ Private to the collection.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager, nullcontext, suppress
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.health.etcd import etcd_problems
@@ -32,12 +32,9 @@ RESYNC_SECONDS = 1800
 @contextmanager
 def silence_explained() -> Iterator[None]:
     """Turn the errors of a store that doesn't answer into a Fault."""
-    if has_ceph():
-        with ceph.silence_explained():
-            yield
-        return
     try:
-        yield
+        with ceph.silence_explained() if has_ceph() else nullcontext():
+            yield
     except StoreSilent as error:
         raise Fault("etcd_silent", f"etcd does not answer: {error}", REMEDY) from error
 
@@ -63,10 +60,9 @@ def check_storage(storage: Storage) -> Iterator[Object]:
         yield failed("cluster", "copies", "one_copy", f"Only one copy is current of {', '.join(vms)}.", REMEDY)
 
 
-def set_away(node: str, *, away: bool) -> None:
-    """Tell Ceph whether to wait for the OSDs of a node."""
-    if has_ceph():
-        ceph.set_noout(node, "present" if away else "absent")
+def guest_options(storage: Storage, fsid: str) -> Object:
+    """Return the options of a domain with which it reaches the home."""
+    return ceph.guest_options(storage, fsid) if has_ceph() else {}
 
 
 def await_return(storage: Storage, node: str) -> Fault | None:

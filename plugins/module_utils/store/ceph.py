@@ -16,17 +16,22 @@ from collections.abc import Collection, Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.applying import apply
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import (
     PAGE,
     SERVED,
     Cluster,
+    CommandError,
     librados,
     private_part,
     read_omap,
     write_entry,
     write_omap,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.flag import CephFlags
+from ansible_collections.cairn.hci.plugins.module_utils.ceph.host import buckets
+from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, tell, warn
 from ansible_collections.cairn.hci.plugins.module_utils.store import ceph_lock
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import (
     NO_REVISION,
@@ -50,6 +55,10 @@ def explained(name: str, verb: str) -> Iterator[None]:
         yield
     except librados().Error as error:
         raise StoreSilent(f"The object {name} in Ceph can't be {verb} ({error}); see 'ceph status'.") from error
+
+
+# Until the OSDs of a node are up.
+OSD_SECONDS = 300
 
 
 class CephStore(Store):
@@ -135,6 +144,13 @@ class CephStore(Store):
                 self.ioctx.rm_xattr(name, key)
 
 
+def down_osds(cluster: Cluster, node: str) -> list[str]:
+    """Return the OSDs of a node that should hold data, and are down."""
+    tree = cluster.command({"prefix": "osd tree"})
+    own = buckets(tree).get(node, ())
+    return [one["name"] for one in tree["nodes"] if one["id"] in own and one["status"] == "down" and one["reweight"]]
+
+
 class CephConnection(Connection):
     """A connection as one client."""
 
@@ -187,3 +203,35 @@ class CephConnection(Connection):
             cluster.command({"prefix": "config-key rm", "key": name})
         else:
             cluster.command({"prefix": "config-key set", "key": name, "val": json.dumps(value)})
+
+    def blockers(self, down: set[str]) -> Iterator[str]:
+        """Yield a sentence if Ceph can't do without these nodes' monitors (quorum) or OSDs (min_size)."""
+        with self.cluster as cluster:
+            if cluster.external:
+                return
+            hosts = buckets(cluster.command({"prefix": "osd tree"}))
+            osds = [str(osd) for name in sorted(down) for osd in hosts.get(name, ())]
+            monitors = [one["name"] for one in cluster.command({"prefix": "mon dump"})["mons"] if one["name"] in down]
+            for prefix, ids, manager in (("mon ok-to-stop", monitors, False), ("osd ok-to-stop", osds, True)):
+                try:
+                    if ids:
+                        cluster.command({"prefix": prefix, "ids": ids}, manager=manager)
+                except CommandError as error:
+                    yield f"Ceph can't do without {' and '.join(sorted(down))}: {error}"
+
+    def set_away(self, node: str, *, away: bool) -> None:
+        """Set or clear noout for the OSDs of a node."""
+        flag = {"name": "noout", "node": node, "state": "present" if away else "absent"}
+        apply(CephFlags, self.cluster.params, [flag])
+
+    def await_daemons(self, node: str) -> None:
+        """Wait for the OSDs of a node. One with a dead disk never comes up, and must not block the others."""
+        with self.cluster as cluster:
+
+            def are_up() -> bool:
+                if down := down_osds(cluster, node):
+                    tell(f"Waits for {', '.join(down)}.")
+                return not down
+
+            if not (cluster.external or wait(are_up, OSD_SECONDS, pause=2)):
+                warn(f"Continuing without {', '.join(down_osds(cluster, node))}, down for five minutes.")

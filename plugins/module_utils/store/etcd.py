@@ -25,8 +25,10 @@ from contextlib import contextmanager, suppress
 from threading import Event, Thread
 
 from ansible_collections.cairn.hci.plugins.module_utils import etcd
+from ansible_collections.cairn.hci.plugins.module_utils.basics import majority
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.store import etcd_report
 from ansible_collections.cairn.hci.plugins.module_utils.store.interface import (
     Connection,
     Outdated,
@@ -257,3 +259,10 @@ class EtcdConnection(Connection):
         with explained(f"The secret {name}", "written"):
             operation = etcd.delete(key) if value is None else etcd.put(key, json.dumps(value))
             self.client.change(f"{SECRETS}/head", [operation])
+
+    def blockers(self, down: set[str]) -> Iterator[str]:
+        """Yield a sentence if etcd would have no majority without these nodes."""
+        found = etcd_report.report()
+        members, left = found["members"], set(found["quorum"]) - down
+        if (own := " and ".join(sorted(down.intersection(members)))) and len(left) < majority(len(members)):
+            yield f"etcd can't do without {own}: {len(left)} of its {len(members)} members would be left."

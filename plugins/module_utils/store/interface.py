@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import json
 from abc import ABC, abstractmethod
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from contextlib import AbstractContextManager
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
@@ -137,3 +137,17 @@ class Connection(ABC):
     @abstractmethod
     def save_secret(self, name: str, value: Object | None) -> None:
         """Store a secret; None removes it."""
+
+    # -- A node's absence. Call these on a connection that is not open; they connect if they must.
+
+    @abstractmethod
+    def blockers(self, down: set[str]) -> Iterator[str]:
+        """Yield a sentence if the store can't do without these nodes."""
+
+    def set_away(self, node: str, *, away: bool) -> None:
+        """Tell a store that would copy a node's data to others whether to wait for it, however long it is off."""
+        return
+
+    def await_daemons(self, node: str) -> None:
+        """Wait until a node that is back serves its data."""
+        return

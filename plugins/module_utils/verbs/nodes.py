@@ -16,7 +16,7 @@ from contextlib import closing, contextmanager
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import run
 from ansible_collections.cairn.hci.plugins.module_utils.ha.migration import Waiter
-from ansible_collections.cairn.hci.plugins.module_utils.ha.nodes import await_quorum, set_availability, storage_blockers
+from ansible_collections.cairn.hci.plugins.module_utils.ha.nodes import await_quorum, set_availability
 from ansible_collections.cairn.hci.plugins.module_utils.ha.state import is_installed
 from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import (
     binding,
@@ -28,8 +28,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.node.members import memb
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim
 from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, tell, warn
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph, is_admin
-from ansible_collections.cairn.hci.plugins.module_utils.verbs.ceph import await_osds, set_noout
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import connection, is_admin
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.migrations import WAIT_SECONDS
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.verb import REFUSED, Answer, Context, verb
 
@@ -70,15 +69,15 @@ def locked(context: Context, name: str, node: str) -> Iterator[None]:
 
 def runs_here(vm: str) -> bool:
     """Whether this node's libvirt runs a VM."""
-    with closing(connect("qemu:///system")) as connection, explained(f"domain {vm}"):
-        return vm in {one.name() for one in connection.listAllDomains(binding().VIR_CONNECT_LIST_DOMAINS_ACTIVE)}
+    with closing(connect("qemu:///system")) as libvirt, explained(f"domain {vm}"):
+        return vm in {one.name() for one in libvirt.listAllDomains(binding().VIR_CONNECT_LIST_DOMAINS_ACTIVE)}
 
 
 def stop_storage_vm(context: Context, node: str, vm: str) -> None:
     """Stop this node's storage VM. Draining takes long, so Ceph is asked once more."""
     if not runs_here(vm):
         return
-    if blockers := storage_blockers(context.options(), node):
+    if blockers := list(connection(context.options()).blockers({node})):
         raise ResourceError(f"{node} is drained, but {vm} was not stopped. {' '.join(blockers)}")
     tell(f"Stopping {vm}.")
     run("systemctl", "stop", STORAGE_UNIT, seconds=STORAGE_VM_SECONDS)
@@ -96,8 +95,7 @@ def drain(context: Context, node: str, leave_vms: bool = False, drain_timeout: i
         set_availability(context.options(cancel_on_exit=True), node, "drained", leave_vms=leave_vms)
         if problems := waiter.wait(drain_timeout):
             return Answer({"name": node, "moved": waiter.lines}, [], problems)
-        if has_ceph():
-            set_noout(context, node, "present")
+        connection(context.options()).set_away(node, away=True)
         if vm := storage_vm_of(node):
             stop_storage_vm(context, node, vm)
     return Answer({"name": node, "state": "drained", "moved": waiter.lines}, [f"{node}: drained"])
@@ -115,9 +113,8 @@ def undrain(context: Context, node: str, undrain_timeout: int = WAIT_SECONDS) ->
         own = set_availability(options, node, "returning").returning
         if problems := waiter.wait(undrain_timeout):
             return Answer({"name": node, "moved": waiter.lines}, [], problems)
-        if has_ceph():
-            await_osds(context, node)
-            set_noout(context, node, "absent")
+        connection(context.options()).await_daemons(node)
+        connection(context.options()).set_away(node, away=False)
         if away := sorted(set(own) - set(set_availability(options, node, "active").running)):
             warn(f"Not moved back, because they are off, or of free capacity or rules: {', '.join(away)}.")
     return Answer({"name": node, "state": "online", "moved": waiter.lines}, [f"{node}: in service"])

@@ -10,10 +10,11 @@ import time
 
 from ansible_collections.cairn.hci.plugins.module_utils.base_images.images import sizes_here
 from ansible_collections.cairn.hci.plugins.module_utils.look.pools import ask_all, contents, rooms
+from ansible_collections.cairn.hci.plugins.module_utils.look.store import reader
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import RECORD
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import has_ceph, home_pool
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import home_pool
 from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher, pause
 
 ROOM_SECONDS = 20
@@ -35,7 +36,7 @@ def listing() -> Object:
     """Return the news of all volumes. With them comes the room: a pool that has just fallen silent is not empty."""
     rooms_now = ask_all(described)
     news: Object = {"pools": rooms_now, "images": {}, "identities": {}, "descriptions": {}}
-    if not has_ceph():
+    if reader().image_files:
         news["image_files"] = {f"{home_pool()}/{name}": size for name, size in sizes_here().items()}
     for pool, one in rooms_now.items():
         for kind, values in one.pop("lists", {}).items():

@@ -16,6 +16,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.health.cluster import ju
 from ansible_collections.cairn.hci.plugins.module_utils.health.codes import CHECK, CODES
 from ansible_collections.cairn.hci.plugins.module_utils.health.pacemaker import level_problems
 from ansible_collections.cairn.hci.plugins.module_utils.look import health as look
+from ansible_collections.cairn.hci.plugins.module_utils.look import store
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import fence_levels
 from ansible_collections.cairn.hci.plugins.module_utils.problem import PAST, Problem, mistake
@@ -146,10 +147,11 @@ def answer(monkeypatch: pytest.MonkeyPatch, **queries: Any) -> list[tuple[str, i
 
         return query
 
+    reader = store.CEPH._replace(query=fake("query_ceph", queries.pop("query_ceph")), can_ask=lambda _conf: True)
+    monkeypatch.setattr(store, "CEPH", reader)
     for name, value in ({"certificates": [], "volumes": {}} | queries).items():
         monkeypatch.setattr(look, name, fake(name, value))
     monkeypatch.setattr(look, "alive", lambda *_pid: True)
-    monkeypatch.setattr(look, "can_ask", lambda _conf: True)
     return asked
 
 

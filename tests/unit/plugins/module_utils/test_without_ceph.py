@@ -98,7 +98,7 @@ def test_the_status_says_when_etcd_has_no_majority(report: dict[str, Any]) -> No
 )
 def test_a_drain_keeps_the_majority(report: dict[str, Any], quorum: list[str], down: set[str], refused: bool) -> None:
     report["quorum"] = quorum
-    assert bool(list(ClusterNodes({}).storage_blockers(down))) == refused
+    assert bool(list(ClusterNodes({"timeout": 1}).storage_blockers(down))) == refused
 
 
 class OnePool:

@@ -100,6 +100,9 @@ class MemoryStore(Store):
 class MemoryConnection(Connection):
     open = close = save_secret = secrets = lambda *_given: None
 
+    def blockers(self, down):
+        return iter(())
+
     def cluster_id(self):
         return "own"
 

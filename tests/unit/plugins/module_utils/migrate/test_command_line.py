@@ -17,12 +17,13 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils import applying, resource
 from ansible_collections.cairn.hci.plugins.module_utils.command_line import grammar, main, show, vms
 from ansible_collections.cairn.hci.plugins.module_utils.ha import migration
+from ansible_collections.cairn.hci.plugins.module_utils.look import ceph as look_ceph
 from ansible_collections.cairn.hci.plugins.module_utils.node import lock, members
 from ansible_collections.cairn.hci.plugins.module_utils.operations import claims
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.store import ceph
 from ansible_collections.cairn.hci.plugins.module_utils.verbs import nodes
-from ansible_collections.cairn.hci.plugins.module_utils.verbs.ceph import down_osds
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.verb import Answer
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import programs
 
@@ -55,12 +56,12 @@ def cairn(living, monkeypatch, tmp_path, capsys):
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     monkeypatch.setattr(os, "uname", lambda: SimpleNamespace(nodename="node1"))
     monkeypatch.setattr(show, "domains_of", domains)
-    monkeypatch.setattr(show, "ceph_health", lambda _seconds: {"health": "HEALTH_OK", "checks": []})
+    monkeypatch.setattr(look_ceph, "health", lambda _options: {"status": "HEALTH_OK", "checks": {}})
     monkeypatch.setattr(show, "open_store", claims.open_store)
     monkeypatch.setattr(lock, "is_lockable", lambda: True)
     monkeypatch.setattr(nodes, "is_admin", lambda: True)
-    monkeypatch.setattr(nodes, "set_noout", lambda _context, *flag: run.noout.append(flag))
-    monkeypatch.setattr(nodes, "await_osds", lambda _context, _node: None)
+    monkeypatch.setattr(ceph, "apply", lambda _kind, _options, new: run.noout.append((new[0]["node"], new[0]["state"])))
+    monkeypatch.setattr(ceph.CephConnection, "await_daemons", lambda _self, _node: None)
     for state in living.nodes.values():
         state["unclean"] = "false"
     return run
@@ -131,7 +132,7 @@ def test_a_part_that_hangs_or_fails_does_not_hold_up_the_status(cairn, monkeypat
 
     never = Event()
     monkeypatch.setattr(show, "ANSWER_SECONDS", 0.3)
-    monkeypatch.setattr(show, "ceph_health", lambda _seconds: never.wait())
+    monkeypatch.setattr(look_ceph, "health", lambda _options: never.wait())
     monkeypatch.setattr(show, "domains_of", domains)
     begin, found = time.monotonic(), json.loads(cairn("status --json")[1])
     never.set()
@@ -195,7 +196,7 @@ def test_a_drain_is_refused(cairn, living, monkeypatch, trouble, said):
 def test_the_osds_to_wait_for():
     osds = [{"id": n, "type": "osd", "name": f"osd.{n}", "status": "down", "reweight": n} for n in range(3)]
     tree = [{"id": -2, "type": "host", "name": "node1", "children": [0, 1]}, *osds]
-    assert down_osds(SimpleNamespace(command=lambda _words: {"nodes": tree}), "node1") == ["osd.1"]
+    assert ceph.down_osds(SimpleNamespace(command=lambda _words: {"nodes": tree}), "node1") == ["osd.1"]
 
 
 @pytest.fixture
