@@ -26,79 +26,17 @@
   any_errors_fatal: true
   max_fail_percentage: 0
   tasks:
-    # Without a majority, its start doesn't end.
-    - name: Start etcd
-      ansible.builtin.systemd_service:
-        name: etcd.service
-        state: started
-        no_block: true
-      when: not ansible_facts.cairn_node.has_ceph and ansible_facts.cairn_node.etcd.member is not none
-
-    # Ceph's units start only three times in 30 minutes, however well they run.
-    - name: Let Ceph's services start again
-      ansible.builtin.command: systemctl reset-failed ceph-*
-      changed_when: false
-      when: ansible_facts.cairn_node.has_ceph
-
-    - name: Start the monitors
-      ansible.builtin.systemd_service:
-        name: ceph-mon.target
-        state: started
-      when: ansible_facts.cairn_node.has_ceph
-
-    - name: Start the Ceph managers
-      ansible.builtin.systemd_service:
-        name: ceph-mgr.target
-        state: started
-      when: ansible_facts.cairn_node.has_ceph
-
-    - name: Start the storage VM
-      ansible.builtin.systemd_service:
-        name: cairn-storage-vm.service
-        state: started
-      when: inventory_hostname in _asked.with_storage_vm
-
-    - name: Start the OSDs
-      ansible.builtin.systemd_service:
-        name: ceph-osd.target
-        state: started
-      when: ansible_facts.cairn_node.has_ceph
+    - name: Start the store
+      ansible.builtin.import_tasks: store/part.yml
+      vars: {store_part: start}
 
 - name: Wait for the storage
   hosts: "{{ query('cairn.hci.decided', '_asked.monitor') }}"
   gather_facts: false
   tasks:
-    - name: Wait for a majority of etcd
-      cairn.hci.step:
-        storage_info:
-      register: start_etcd
-      until: start_etcd.storage.answers | default(false)
-      retries: 60
-      delay: 5
-      when: not ansible_facts.cairn_node.has_ceph
-
-    - name: End the play if there is no Ceph
-      ansible.builtin.meta: end_play
-      when: not ansible_facts.cairn_node.has_ceph
-
-    - name: Wait for the OSDs of the nodes that answer
-      ansible.builtin.import_tasks: rolling/await_osds.yml
-      vars:
-        await_nodes: "{{ _asked.answering }}"
-        await_speaker: "{{ inventory_hostname }}"
-
-    - name: Clear the OSD flags
-      cairn.hci.ceph_flag:
-        flags: "{{ start_flags | cairn.hci.named({'state': 'absent'}) }}"
-      vars:
-        start_flags: [noout, norebalance, nobackfill, norecover, nodown, noup, noin, pause]
-
-    - name: Wait until all data can be read and written
-      cairn.hci.ceph_info:
-      register: start_ceph
-      until: start_ceph is succeeded and start_ceph.ceph.checks | select('match', 'PG_AVAILABILITY') | length == 0
-      retries: 60
-      delay: 5
+    - name: Wait for the store
+      ansible.builtin.import_tasks: store/part.yml
+      vars: {store_part: started}
 
 - name: Start Pacemaker
   hosts: "{{ query('cairn.hci.decided', '_asked.answering') }}"

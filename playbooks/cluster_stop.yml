@@ -64,10 +64,9 @@
         stopped: true
         timeout: "{{ stop_timeout | default(1800) | int(1800) or 1 }}"
 
-    - name: Set OSD flags so that no data moves
-      cairn.hci.ceph_flag:
-        flags: [{name: noout}, {name: norebalance}, {name: nobackfill}, {name: norecover}]
-      when: ansible_facts.cairn_node.has_ceph
+    - name: Keep the store from moving data
+      ansible.builtin.import_tasks: store/part.yml
+      vars: {store_part: freeze}
 
 - name: Stop the cluster's services
   hosts: "{{ query('cairn.hci.decided', '_asked.stopping') }}"
@@ -112,23 +111,9 @@
         state: stopped
       when: inventory_hostname in _asked.with_storage_vm
 
-    - name: Stop the OSDs
-      ansible.builtin.systemd_service:
-        name: ceph-osd.target
-        state: stopped
-      when: ansible_facts.cairn_node.has_ceph
-
-    - name: Stop the Ceph managers
-      ansible.builtin.systemd_service:
-        name: ceph-mgr.target
-        state: stopped
-      when: ansible_facts.cairn_node.has_ceph
-
-    - name: Stop the monitors
-      ansible.builtin.systemd_service:
-        name: ceph-mon.target
-        state: stopped
-      when: ansible_facts.cairn_node.has_ceph
+    - name: Stop the store
+      ansible.builtin.import_tasks: store/part.yml
+      vars: {store_part: stop}
 
     # In two seconds, so that the connection can end first.
     - name: Power off the node

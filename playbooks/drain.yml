@@ -14,30 +14,13 @@
   vars:
     drain_names: "{{ node | default([]) | cairn.hci.comma_separated }}"
   tasks:
-    - name: Record where the VMs run
-      cairn.hci.settle:
-        timeout: 0
-      register: drain_look
+    - name: Move the VMs away
+      ansible.builtin.import_tasks: node/empty.yml
+      vars: {_drain_leaves: "{{ leave_vms | default(false, true) | bool }}"}
 
-    - name: Drain the node, unless something blocks it
-      cairn.hci.cluster_node:
-        nodes: "{{ drain_names | cairn.hci.named({'availability': 'drained'}) }}"
-        leave_domains: "{{ leave_vms | default(false, true) | bool }}"
-        storage_vms: "{{ groups['storage_vms'] | default([]) }}"
-        cancel_on_exit: true
-
-    - name: Wait until the node is empty
-      cairn.hci.settle:
-        before: "{{ drain_look.settled }}"
-        timeout: "{{ drain_timeout | default(3600) | int(3600) or 1 }}"
-        nodes: "{{ drain_names }}"
-        empty: "{{ drain_names }}"
-
-    # The node comes back, however long it is off, so Ceph must not replace its OSDs.
-    - name: Set noout for the node
-      cairn.hci.ceph_flag:
-        flags: "{{ drain_names | cairn.hci.named({'name': 'noout'}, 'node') }}"
-      when: ansible_facts.cairn_node.has_ceph
+    - name: Let the store wait for the node
+      ansible.builtin.import_tasks: store/part.yml
+      vars: {store_part: away, _away_nodes: "{{ drain_names }}"}
 
 - name: Stop the storage VM
   hosts: "{{ query('cairn.hci.decided', '_asked.given_with_storage_vm') }}"

@@ -22,25 +22,9 @@
   vars_files: [node/vars.yml]
   tasks:
     - name: Move the VMs away
+      ansible.builtin.import_tasks: node/empty.yml
+      vars: {drain_names: "{{ node_online }}"}
       when: node_online | length > 0
-      block:
-        - name: Record where the VMs run
-          cairn.hci.settle:
-            timeout: 0
-          register: node_look
-
-        - name: Drain the node
-          cairn.hci.cluster_node:
-            nodes: "{{ node_online | cairn.hci.named({'availability': 'drained'}) }}"
-            storage_vms: "{{ groups['storage_vms'] | default([]) }}"
-            cancel_on_exit: true
-
-        - name: Wait until the node is empty
-          cairn.hci.settle:
-            before: "{{ node_look.settled }}"
-            nodes: "{{ node_online }}"
-            empty: "{{ node_online }}"
-            timeout: "{{ drain_timeout | default(3600) | int(3600) or 1 }}"
 
 - name: Move the data away and remove the OSDs
   ansible.builtin.import_playbook: remove_osd.yml
@@ -54,18 +38,9 @@
   gather_facts: false
   vars_files: [node/vars.yml]
   tasks:
-    - name: Remove the node's monitor, Ceph manager and CRUSH bucket
-      cairn.hci.step:
-        ceph_host:
-          hosts: "{{ node_names | cairn.hci.named }}"
-      # Check mode has not removed the OSDs.
-      when: not ansible_check_mode and ansible_facts.cairn_node.has_ceph and ansible_facts.cairn_node.ceph.external is none
-
-    - name: Remove the node from etcd
-      cairn.hci.step:
-        etcd_member:
-          members: "{{ node_names | cairn.hci.named({'state': 'absent'}) }}"
-      when: not ansible_facts.cairn_node.has_ceph
+    - name: Remove the node from the store
+      ansible.builtin.import_tasks: store/part.yml
+      vars: {store_part: remove}
 
     - name: Remove the node's certificate
       cairn.hci.tls_certificate:

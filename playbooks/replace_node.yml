@@ -42,28 +42,10 @@
   hosts: "{{ query('cairn.hci.decided', '_replace.speaker') }}"
   gather_facts: false
   tasks:
-    - name: End the play if the cluster has no OSDs of its own
-      ansible.builtin.meta: end_play
-      when: not ansible_facts.cairn_node.has_ceph or ansible_facts.cairn_node.ceph.external is not none
-
-    - name: Get the OSDs in the cluster's map
-      cairn.hci.ceph_osd_map_info:
-      register: node_map
-
-    - name: Find the lost OSDs
-      cairn.hci.verb:
-        checks: [lost_osds]
-      register: node_found
-
-    - name: Destroy the lost OSDs, unless they have the last copy of some data
-      cairn.hci.ceph_osd_map:
-        osds: "{{ node_found.lost | cairn.hci.named({'state': 'destroyed'}, 'id') }}"
-      when: node_found.lost | length > 0
-
-    - name: Remove the lost OSDs from the cluster
-      cairn.hci.ceph_osd_map:
-        osds: "{{ node_found.lost | cairn.hci.named({'state': 'absent'}, 'id') }}"
-      when: node_found.lost | length > 0 and not ansible_check_mode
+    - name: Remove the OSDs that have gone with the old server
+      ansible.builtin.import_tasks: store/part.yml
+      vars: {store_part: replaced}
+      when: ansible_facts.cairn_node.ceph.external is none
 
 - name: Let the node leave if its storage address changes
   hosts: "{{ query('cairn.hci.decided', '_replace.moving') }}"

@@ -23,34 +23,17 @@
   vars:
     undrain_names: "{{ node | default([]) | cairn.hci.comma_separated }}"
   tasks:
-    - name: Record where the VMs run
-      cairn.hci.settle:
-        timeout: 0
-      register: undrain_look
-
     - name: Move the VMs back
-      cairn.hci.cluster_node:
-        nodes: "{{ undrain_names | cairn.hci.named({'availability': 'returning'}) }}"
-        cancel_on_exit: true
-      register: undrain_begun
-
-    - name: Wait until the VMs are back
-      cairn.hci.settle:
-        before: "{{ undrain_look.settled }}"
-        nodes: "{{ undrain_names }}"
-        timeout: "{{ undrain_timeout | default(3600) | int(3600) or 1 }}"
+      ansible.builtin.import_tasks: node/refill.yml
+      vars: {_refill_seconds: "{{ undrain_timeout | default(3600) }}"}
 
     - name: Wait until the OSDs of the node are up
-      ansible.builtin.import_tasks: rolling/await_osds.yml
-      vars:
-        await_nodes: "{{ undrain_names }}"
-        await_speaker: "{{ inventory_hostname }}"
-      when: ansible_facts.cairn_node.has_ceph
+      ansible.builtin.import_tasks: store/part.yml
+      vars: {store_part: await_osds, await_nodes: "{{ undrain_names }}"}
 
-    - name: Clear noout for the node
-      cairn.hci.ceph_flag:
-        flags: "{{ undrain_names | cairn.hci.named({'name': 'noout', 'state': 'absent'}, 'node') }}"
-      when: ansible_facts.cairn_node.has_ceph
+    - name: Let the store stop waiting for the node
+      ansible.builtin.import_tasks: store/part.yml
+      vars: {store_part: release, _away_nodes: "{{ undrain_names }}"}
 
     - name: Record that the node is in service
       cairn.hci.cluster_node:

@@ -110,13 +110,10 @@
   hosts: "{{ query('cairn.hci.decided', '_upgrade.speaker') }}"
   gather_facts: false
   tasks:
-    - name: Require Ceph 18
-      cairn.hci.step:
-        ceph_release:
-          name: reef
-      when:
-        - _upgrade.later | length == 0 and not (ansible_check_mode and _upgrade.now | length > 0)
-        - ansible_facts.cairn_node.has_ceph and ansible_facts.cairn_node.ceph.external is none
+    - name: Finish the upgrade of the store
+      ansible.builtin.import_tasks: store/part.yml
+      vars: {store_part: all_upgraded}
+      when: _upgrade.later | length == 0 and not (ansible_check_mode and _upgrade.now | length > 0)
 
 - name: Configure the nodes for their release
   ansible.builtin.import_playbook: site.yml

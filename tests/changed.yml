@@ -115,6 +115,9 @@ also:
   - {what: the locks of disks, run: [test-outages], paths: [plugins/module_utils/pools/ceph/lock.py]}
   - {what: the seeds of cloud-init, run: [test-evening], paths: [plugins/module_utils/pools/ceph/seed.py]}
   - {what: erasing a node without Ceph, run: [test-mirrored], paths: [playbooks/node/erase.yml]}
+  - {what: etcd's part of procedures, run: [test-mirrored], paths: ["playbooks/store/{etcd,part.yml}"]}
+  - {what: moving VMs away and back, run: ["test-operations:operations"], paths: ["playbooks/node/{empty,refill}.yml"]}
+  - {what: Ceph's part of an upgrade, run: ["test-long:upgrade"], paths: ["playbooks/store/ceph/{*upgraded,can_reboot}.yml"]}
   - what: plugins
     run: [sanity]
     paths: [plugins]
@@ -253,7 +256,8 @@ first:
   - {what: new nodes, run: [test-joining], paths: [plugins/plugin_utils/cluster/members.py, "plugins/module_utils/{ceph/mon,libvirt/cpu}.py"]}
   - what: the removal of nodes
     run: [test-removal]
-    paths: ["playbooks/{remove_node.yml,replace_node.yml,node}", "plugins/module_utils/{steps/ceph_host,steps/ceph_purge,ceph/host}.py"]
+    paths: ["playbooks/{remove_node.yml,replace_node.yml,node}", "playbooks/store/ceph/{can_leave,left,remove,replaced,stop_osds}.yml",
+            "plugins/module_utils/{steps/ceph_host,steps/ceph_purge,ceph/host}.py"]
 
   # What needs a kernel or emulated hardware
   - what: storage VMs
@@ -385,7 +389,7 @@ first:
   - what: drains, reboots and updates
     run: ["test-operations:operations"]
     paths:
-      - playbooks/{rolling*,cluster_st*,*drain.yml,reboot.yml,steps/next_node.yml}
+      - playbooks/{rolling*,cluster_st*,*drain.yml,reboot.yml,steps/next_node.yml,store}
       - plugins/*/{agent/maintenance.py,pacemaker/drain.py,cluster_node*,outdated*,node/outdated.py,node/updates.py}
   - what: keys and certificates
     run: ["test-field:secrets"]

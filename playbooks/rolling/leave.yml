@@ -1,7 +1,8 @@
 ---
 # Before a node goes down: check that nothing else is wrong, move its VMs away, and keep Ceph from replacing its OSDs.
 - name: Wait until the storage is healthy
-  ansible.builtin.import_tasks: await_ceph.yml
+  ansible.builtin.import_tasks: ../store/part.yml
+  vars: {store_part: healthy}
 
 - name: Get the nodes of the cluster
   cairn.hci.cluster_node_info:
@@ -17,7 +18,7 @@
       Fix that and run this again; it continues here.
     quiet: true
   vars:
-    rolling_healthy: "{{ not ansible_facts.cairn_node.has_ceph or rolling_ceph.ceph.healthy }}"
+    rolling_healthy: "{{ rolling_ceph is skipped or rolling_ceph.ceph.healthy }}"
     rolling_away: >-
       {{ rolling_nodes.nodes | rejectattr('online') | map(attribute='name') | difference(rolling_may_be_offline | default([]))
          | map('regex_replace', '$', ' is offline') }}
@@ -26,49 +27,23 @@
 - name: Wait for the storage outside Ceph
   ansible.builtin.import_tasks: await_storage.yml
 
-- name: Wait until every VM runs
-  cairn.hci.settle:
-    nodes: ["{{ inventory_hostname }}"]
-    timeout: "{{ rolling_timeout | default(3600) | int(3600) or 1 }}"
-  delegate_to: "{{ speaker }}"
-  register: rolling_look
-
-- name: Drain the node
-  cairn.hci.cluster_node:
-    name: "{{ inventory_hostname }}"
-    availability: drained
-    leave_domains: "{{ rolling_stays_up | default(false) or leave_vms | default(false, true) | bool }}"
-    storage_vms: "{{ groups['storage_vms'] | default([]) }}"
-    cancel_on_exit: true
-  delegate_to: "{{ speaker }}"
-
-- name: Wait until the node is empty
-  cairn.hci.settle:
-    before: "{{ rolling_look.settled }}"
-    live: true
-    nodes: ["{{ inventory_hostname }}"]
-    empty: ["{{ inventory_hostname }}"]
-    timeout: "{{ rolling_timeout | default(3600) | int(3600) or 1 }}"
+- name: Move the VMs away
+  ansible.builtin.import_tasks: ../node/empty.yml
+  vars:
+    drain_names: ["{{ inventory_hostname }}"]
+    _drain_leaves: "{{ rolling_stays_up | default(false) or leave_vms | default(false, true) | bool }}"
+    _drain_seconds: "{{ rolling_timeout | default(3600) | int(3600) or 1 }}"
+    _drain_live: true
   delegate_to: "{{ speaker }}"
 
 - name: Wait until the storage is healthy again
-  ansible.builtin.import_tasks: await_ceph.yml
-
-- name: Fail if the storage is not healthy any more
-  ansible.builtin.assert:
-    that: rolling_ceph.ceph.healthy
-    fail_msg: >-
-      {{ inventory_hostname }} was drained, but not stopped: {{ rolling_ceph.ceph.checks | join('; ') }}.
-      Fix that and run this again; it continues here.
-    quiet: true
-  when: ansible_facts.cairn_node.has_ceph
+  ansible.builtin.import_tasks: ../store/part.yml
+  vars: {store_part: healthy, rolling_unwell: " was drained, but not stopped"}
 
 - name: Wait for the storage outside Ceph again
   ansible.builtin.import_tasks: await_storage.yml
 
-- name: Set noout for the node
-  cairn.hci.ceph_flag:
-    name: noout
-    node: "{{ inventory_hostname }}"
+- name: Let the store wait for the node
+  ansible.builtin.import_tasks: ../store/part.yml
+  vars: {store_part: away}
   delegate_to: "{{ speaker }}"
-  when: ansible_facts.cairn_node.has_ceph

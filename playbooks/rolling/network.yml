@@ -1,11 +1,9 @@
 ---
 # The node leaves the cluster first. Then, whatever happens to its links, it isn't fenced, disturbs no guest and blocks no data.
 
-# Ceph's units start only three times in 30 minutes, however well they run.
-- name: Let Ceph's services start again
-  ansible.builtin.command: systemctl reset-failed ceph-*
-  changed_when: false
-  when: ansible_facts.cairn_node.has_ceph
+- name: Let the store's services start again
+  ansible.builtin.import_tasks: ../store/part.yml
+  vars: {store_part: restartable}
 
 - name: Start the services that an interrupted run may have left stopped
   ansible.builtin.systemd_service:

@@ -22,17 +22,14 @@
         reboot_timeout: "{{ rolling_timeout | default(3600) | int(3600) }}"
   rescue:
     # It may never come back.
-    - name: Let Ceph copy the data of the node to others
-      cairn.hci.ceph_flag:
-        name: noout
-        node: "{{ inventory_hostname }}"
-        state: absent
+    - name: Let the store copy the data of the node to others
+      ansible.builtin.import_tasks: ../store/part.yml
+      vars: {store_part: release}
       delegate_to: "{{ speaker }}"
-      when: ansible_facts.cairn_node.has_ceph
 
     - name: Fail because the node has not come back
       ansible.builtin.fail:
         msg: >-
           {{ inventory_hostname }} has not come back from its
-          reboot{{ ', so Ceph copies its data to other nodes if it can' if ansible_facts.cairn_node.has_ceph else '' }}.
+          reboot{{ ', so Ceph copies its data to other nodes if it can' if store_released is not skipped else '' }}.
           Start the node and run this again, which continues here; or run playbooks/remove_node.yml if it is lost.

@@ -18,48 +18,21 @@
   delay: 5
 
 - name: Wait until the storage is healthy
-  ansible.builtin.import_tasks: await_ceph.yml
-
-- name: Fail if the storage is not healthy
-  ansible.builtin.assert:
-    that: rolling_ceph.ceph.healthy
-    fail_msg: >-
-      {{ inventory_hostname }} is up again, but Ceph is not healthy: {{ rolling_ceph.ceph.checks | join('; ') }}. Fix that and run this
-      again; it continues here.
-    quiet: true
-  when: ansible_facts.cairn_node.has_ceph
+  ansible.builtin.import_tasks: ../store/part.yml
+  vars: {store_part: healthy, rolling_unwell: " is up again, but Ceph is not healthy"}
 
 - name: Wait for the storage outside Ceph
   ansible.builtin.import_tasks: await_storage.yml
 
-- name: Record where the VMs run
-  cairn.hci.settle:
-    timeout: 0
-  delegate_to: "{{ speaker }}"
-  register: rolling_look
-
 - name: Move the VMs back
-  cairn.hci.cluster_node:
-    name: "{{ inventory_hostname }}"
-    availability: returning
-    cancel_on_exit: true
+  ansible.builtin.import_tasks: ../node/refill.yml
+  vars: {undrain_names: ["{{ inventory_hostname }}"], _refill_seconds: "{{ rolling_timeout | default(3600) }}", _refill_live: true}
   delegate_to: "{{ speaker }}"
 
-- name: Wait until the VMs are back
-  cairn.hci.settle:
-    before: "{{ rolling_look.settled }}"
-    live: true
-    nodes: ["{{ inventory_hostname }}"]
-    timeout: "{{ rolling_timeout | default(3600) | int(3600) or 1 }}"
+- name: Let the store stop waiting for the node
+  ansible.builtin.import_tasks: ../store/part.yml
+  vars: {store_part: release}
   delegate_to: "{{ speaker }}"
-
-- name: Clear noout for the node
-  cairn.hci.ceph_flag:
-    name: noout
-    node: "{{ inventory_hostname }}"
-    state: absent
-  delegate_to: "{{ speaker }}"
-  when: ansible_facts.cairn_node.has_ceph
 
 - name: Record that this node is done
   cairn.hci.cluster_node:

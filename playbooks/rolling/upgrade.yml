@@ -37,12 +37,9 @@
   loop: "{{ upgrade_systems }}"
   loop_control: {loop_var: upgrade_system}
 
-# Its modules don't load on Debian 13 as they are.
-- name: Adapt Ceph's manager
-  ansible.builtin.import_role:
-    name: cairn.hci.ceph
-    tasks_from: mgr
-  when: ansible_facts.cairn_node.has_ceph
+- name: Adapt the store to Debian 13
+  ansible.builtin.import_tasks: ../store/part.yml
+  vars: {store_part: upgraded}
 
 - name: Return the node to service
   ansible.builtin.import_tasks: rejoin.yml

@@ -16,15 +16,9 @@
     - name: Reboot into Debian 13
       when: upgrade_system in _upgrade.old + upgrade_rebooting
       block:
-        # After an interruption, days may have passed since the node was drained.
-        - name: Check that the OSDs can be stopped
-          ansible.builtin.import_tasks: can_stop_osds.yml
-          when: ansible_facts.cairn_node.has_ceph
-
-        - name: Check that the other monitors have a quorum
-          cairn.hci.verb:
-            checks: [upgrade_reboot]
-          when: ansible_facts.cairn_node.has_ceph and ansible_facts.cairn_node.ceph.external is none
+        - name: Check that the store can do without the node
+          ansible.builtin.import_tasks: ../store/part.yml
+          vars: {store_part: can_reboot}
 
         - name: Wait for the storage outside Ceph
           ansible.builtin.import_tasks: await_storage.yml

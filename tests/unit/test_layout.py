@@ -96,6 +96,25 @@ MAY_USE_CEPH = (
     "module_utils/steps/secure_boot_certificates.py",
 )
 
+# The files that may ask whether the cluster has Ceph. All others ask what they have chosen for what they need.
+MAY_ASK_FOR_CEPH = {
+    # They find it out, or report it.
+    *(f"plugins/module_utils/{name}.py" for name in ("store/opener", "look/node")),
+    *("plugins/modules/node_info.py", "plugins/plugin_utils/cluster/inventory.py"),
+    "plugins/plugin_utils/bootstrap/inventory_folder.py",
+    # They choose the code, the settings or the tasks of a store.
+    *(f"plugins/module_utils/{name}.py" for name in ("look/store", "selftest/store", "watch/watcher", "watch/etcd")),
+    *(f"plugins/module_utils/pools/{name}.py" for name in ("images", "parts", "storage")),
+    *(f"plugins/plugin_utils/{name}.py" for name in ("cluster/etcd", "planning/plan")),
+    *("playbooks/store/part.yml", "roles/ha/vars/main.yml"),
+    # They measure Ceph, or name it in a sentence.
+    *(f"plugins/module_utils/{name}.py" for name in ("benchmark/run", "usage/report", "selftest/failover")),
+    "plugins/plugin_utils/planning/room.py",
+    *(f"playbooks/{name}.yml" for name in ("benchmark", "rolling/ask_updates", "rolling/upgrade")),
+    # They do more without Ceph, because each node then has volumes of its own.
+    *(f"playbooks/{name}.yml" for name in ("trash", "vm/import", "node/erase", "rolling/await_storage")),
+}
+
 # The files that may import pacemaker/. All others ask ha/ where a VM runs, and to start, stop or move it.
 PACEMAKER_ITSELF = (
     "module_utils/pacemaker/*",
@@ -110,7 +129,7 @@ PACEMAKER_ITSELF = (
 )
 # Membership, fencing, sleeping nodes, and the addresses of services.
 PACEMAKER_FOR_NODES = (
-    *(f"module_utils/{name}.py" for name in ("command_line/ceph", "command_line/show", "look/health", "look/node")),
+    *(f"module_utils/{name}.py" for name in ("command_line/show", "look/health", "look/node")),
     *(f"module_utils/{name}.py" for name in ("schedule/job", "schedule/switch", "selftest/bmc", "services/cib")),
     *(f"plugin_utils/{name}.py" for name in ("planning/preflight", "selftest/plan")),
     *(f"cairn/server/cluster/{name}.py" for name in ("outlook/places", "picture/nodes", "picture/problems")),
@@ -166,6 +185,12 @@ def test_only_code_about_ceph_uses_it() -> None:
     users = [str(path.relative_to(top)) for path, top in files if CEPH.search(path.read_text())]
     assert [name for name in users if not any(fnmatch(name, pattern) for pattern in MAY_USE_CEPH)] == []
     assert [pattern for pattern in MAY_USE_CEPH if not any(fnmatch(name, pattern) for name in users)] == []
+
+
+def test_few_files_ask_whether_there_is_ceph() -> None:
+    tops, kinds = ("plugins", "roles", "playbooks", "manager/cairn"), {".py", ".yml", ".j2", ".html"}
+    files = [path for top in tops for path in (ROOT / top).rglob("*") if path.suffix in kinds]
+    assert {str(path.relative_to(ROOT)) for path in files if "has_ceph" in path.read_text()} <= MAY_ASK_FOR_CEPH
 
 
 def test_five_files_know_that_pacemaker_runs_the_vms() -> None:

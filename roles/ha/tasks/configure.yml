@@ -11,7 +11,7 @@
   run_once: true
   no_log: true
   register: _ha_key
-  when: ha_has_ceph and not cairn_external
+  when: "'mon' in ha_store.daemons"
 
 - name: Read the secret from which the keys are derived (without Ceph)
   cairn.hci.step:
@@ -27,7 +27,7 @@
   no_log: true
   register: _ha_authority
   failed_when: _ha_authority is failed or not (ansible_check_mode or _ha_authority.authorities[0].token is defined)
-  when: not ha_has_ceph
+  when: "'etcd' in ha_store.daemons"
 
 - name: Install the library
   ansible.builtin.include_role:
@@ -51,7 +51,7 @@
 - name: Configure Corosync and Pacemaker, and install the agents and BMC passwords
   cairn.hci.config_file:
     files: >-
-      {{ (ha_units + (ha_ceph_files if ha_has_ceph else []) + ha_files
+      {{ (ha_units + ha_store_files + ha_files
           + ha_remote | ternary([], hostvars | cairn.hci.password_files(cairn_plan.nodes)
                                     + ha_corosync_files | map('combine', {'unit': 'corosync.service'})))
          | rejectattr('path', 'in', ha_kept_keys) }}
@@ -63,7 +63,7 @@
 
 - name: Install cairn-guard
   cairn.hci.config_file:
-    files: "{{ (ha_guard_key_files if ha_has_ceph else []) + ha_guard_files }}"
+    files: "{{ ha_store_key_files + ha_guard_files }}"
   vars:
     ansible_pipelining: true
   register: _ha_guard

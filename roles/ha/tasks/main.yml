@@ -29,11 +29,11 @@
 
 - name: Watch the links and the OSDs
   ansible.builtin.import_tasks: lookout.yml
-  when: ha_has_ceph and not cairn_external
+  when: "'osd' in ha_store.daemons"
 
 - name: Put the OSDs into maintenance at a shutdown
   ansible.builtin.import_tasks: maintenance.yml
-  when: ha_has_ceph and not cairn_external
+  when: "'osd' in ha_store.daemons"
 
 - name: Start Pacemaker
   ansible.builtin.systemd_service:

@@ -1,5 +1,14 @@
 ---
 ha_has_ceph: "{{ cairn_plan.ceph is not none }}"
+# The daemons that the nodes run for the store, the units after which Pacemaker starts, and the file with the guard's access.
+ha_store: "{{ ha_in_ceph if ha_has_ceph else ha_in_etcd }}"
+ha_in_ceph:
+  daemons: "{{ [] if cairn_external else ['mon', 'mgr', 'osd'] }}"
+  units: ceph.target ceph-mon.target ceph-osd.target
+  access: /etc/ceph/ceph.{{ cairn_fence_client }}.keyring
+ha_in_etcd: {daemons: [etcd], units: etcd.service, access: /etc/cairn/etcd.json}
+ha_store_files: "{{ ha_ceph_files if ha_has_ceph else [] }}"
+ha_store_key_files: "{{ ha_guard_key_files if ha_has_ceph else [] }}"
 ha_key: >-
   {{ cairn_external_keys[cairn_fence_client] if cairn_external
      else ((_ha_key.ceph_keys | first | default({})).secret if ha_has_ceph else _ha_authority.authorities[0].token)

@@ -48,6 +48,8 @@ def tasks_of(one: Object, folder: Path, outer: Object) -> Iterator[Object]:
     roles += [one[key] for key in ("ansible.builtin.import_role", "ansible.builtin.include_role") if key in one]
     names = [one[key] for key in ("ansible.builtin.import_tasks", "ansible.builtin.include_tasks") if key in one]
     files = [folder / (name if isinstance(name, str) else name["file"]) for name in names]
+    if part := one.get("vars", {}).get("store_part"):
+        files = list(ROOT.glob(f"playbooks/store/*/{part}.yml"))
     for role in roles:
         tasks = ROOT / "roles" / role["name"].removeprefix("cairn.hci.") / "tasks"
         files.append((tasks / role.get("tasks_from", "main")).with_suffix(".yml"))

@@ -44,7 +44,10 @@ def ceph_tasks(entries: list[Any], folder: Path) -> Iterator[str]:
         yield from ceph_tasks(inner, folder)
         file = entry.get("ansible.builtin.import_tasks") or entry.get("ansible.builtin.include_tasks")
         file = file or entry.get("ansible.builtin.import_playbook")
-        if isinstance(file, str) and file != "site.yml":
+        if isinstance(file, str) and file.endswith("store/part.yml"):
+            own = ROOT / f"playbooks/store/etcd/{entry['vars']['store_part']}.yml"
+            yield from ceph_tasks(yaml.safe_load(own.read_text()) if own.exists() else [], own.parent)
+        elif isinstance(file, str) and file != "site.yml":
             path = next(one / file for one in (folder, ROOT / "playbooks") if (one / file).exists())
             yield from ceph_tasks(yaml.safe_load(path.read_text()), path.parent)
         elif not inner and USES_CEPH.search(str({key: one for key, one in entry.items() if key != "vars"})):
@@ -57,6 +60,15 @@ def test_each_task_for_ceph_asks_whether_there_is_one(name: str) -> None:
     assert list(ceph_tasks(yaml.safe_load(path.read_text()), path.parent)) == []
 
 
+def test_each_part_of_a_store_is_run() -> None:
+    """A part that store/part.yml doesn't list for etcd would be left out in silence."""
+    folder = ROOT / "playbooks/store"
+    ceph, etcd = ({path.stem for path in (folder / name).iterdir()} for name in ("ceph", "etcd"))
+    texts = "".join(path.read_text() for path in ROOT.glob("playbooks/**/*.yml"))
+    assert set(re.findall(r"store_part: (\w+)", texts)) == ceph >= etcd - {"nothing"}
+    assert set(re.findall(r"'(\w+)'", (folder / "part.yml").read_text())) == etcd
+
+
 def out_and_back(play: Play, world: dict[str, Any], *options: str) -> tuple[list[str], str]:
     """Take node2 out of service and return it, as a rolling playbook does. Return its availabilities and the output."""
     steps = [
@@ -64,7 +76,8 @@ def out_and_back(play: Play, world: dict[str, Any], *options: str) -> tuple[list
     ]
     own = {"hosts": "node2", "gather_facts": False, "vars": {"speaker": "node1", "campaign": "test"}}
     done = play([own | {"tasks": [{"cairn.hci.node_info": {}}, *steps]}], NODES, world, *options)
-    return [call[2]["availability"] for call in done.calls if call[0] == "cluster_node"], done.words
+    given = [call[2].get("nodes", [call[2]])[0] for call in done.calls if call[0] == "cluster_node"]
+    return [one["availability"] for one in given], done.words
 
 
 @pytest.mark.slow

@@ -5,7 +5,6 @@
     await_down: >-
       {{ await_osds.ceph.osds | default([]) | rejectattr('up') | rejectattr('destroyed') | selectattr('in') | selectattr('host', 'in', await_nodes)
          | map(attribute='id') | map('regex_replace', '^', 'osd.') | join(', ') }}
-  delegate_to: "{{ await_speaker }}"
   # Check mode has started no OSD.
   when: not ansible_check_mode
   block:

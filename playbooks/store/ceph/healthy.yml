@@ -1,11 +1,10 @@
 ---
-# Registers rolling_ceph, healthy or not. `rolling_tolerated` names more health checks to ignore.
+# Registers rolling_ceph, and fails with `rolling_unwell` if that is given. `rolling_tolerated` names more health checks to ignore.
 - name: Wait for Ceph
   vars:
     rolling_seconds: "{{ rolling_timeout | default(3600) | int(3600) }}"
     rolling_quiet: "{{ [rolling_seconds | int, 30] | min }}"
     rolling_ignored: "{{ ['OSD_FLAGS', 'OSDMAP_FLAGS'] + rolling_tolerated | default([]) }}"
-  when: ansible_facts.cairn_node.has_ceph
   block:
     - name: Check the health of the storage
       cairn.hci.ceph_info:
@@ -29,3 +28,12 @@
         ignore: "{{ rolling_ignored }}"
       delegate_to: "{{ speaker }}"
       register: rolling_ceph
+
+    - name: Fail if the storage is not healthy
+      ansible.builtin.assert:
+        that: rolling_ceph.ceph.healthy
+        fail_msg: >-
+          {{ inventory_hostname }}{{ rolling_unwell }}: {{ rolling_ceph.ceph.checks | join('; ') }}.
+          Fix that and run this again; it continues here.{{ rolling_hint | default('') }}
+        quiet: true
+      when: rolling_unwell is defined

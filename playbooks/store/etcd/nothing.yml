@@ -1,0 +1,3 @@
+---
+- name: Leave etcd alone, which moves no data, and which await_storage.yml waits for
+  block: []
