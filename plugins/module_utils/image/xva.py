@@ -13,16 +13,18 @@ from __future__ import annotations
 
 import gzip
 import hashlib
+import importlib
 import io
 import re
 import tarfile
 import zlib
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
+from types import ModuleType
+from typing import IO, Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.image.format import used_parts
-from ansible_collections.cairn.hci.plugins.module_utils.image.native import Zstd, xxh64
 from ansible_collections.cairn.hci.plugins.module_utils.image.packed import GZIP
 from ansible_collections.cairn.hci.plugins.module_utils.image.parts import BLOCK, LONGEST_TEXT, plain
 from ansible_collections.cairn.hci.plugins.module_utils.image.xva_machine import Description
@@ -31,12 +33,54 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 DESCRIPTION = "ova.xml"
 # A frame, or the note that pzstd puts before each.
 ZSTD = (b"\x28\xb5\x2f\xfd", b"\x50\x2a\x4d\x18")
+# What is unpacked at once. Four bytes can stand for 128 KiB, so these can become 32 MiB.
+ZSTD_INPUT_BYTES = 1024
 PIECE = re.compile(r"(.+)/([0-9]{1,12})")
-CHECKSUMS = {
-    ".xxhash": lambda data: f"{xxh64(data):016x}",
+CHECKSUMS: dict[str, Callable[[bytes], str]] = {
+    ".xxhash": lambda data: library("xxhash").xxh64_hexdigest(data),
     ".checksum": lambda data: hashlib.sha1(data, usedforsecurity=False).hexdigest(),
 }
 AGAIN = "copy or export it again"
+
+
+def library(name: str) -> ModuleType:
+    """Import a library that only XVAs need. The controller reads them, too."""
+    try:
+        return importlib.import_module(name)
+    except ImportError as error:
+        raise ResourceError(
+            f"needs the Python library {name}, which this machine lacks; install python3-{name}, or run "
+            f"'pip install {name}'"
+        ) from error
+
+
+class Zstd(io.RawIOBase):
+    """The content of a compressed file. The library's own reader would accept a file that ends too early."""
+
+    def __init__(self, file: IO[bytes]) -> None:
+        """Read from the present position of `file`."""
+        self.file, self.zstandard = file, library("zstandard")
+        self.decompressor = self.zstandard.ZstdDecompressor()
+        self.frame, self.unpacked = self.decompressor.decompressobj(), io.BytesIO()
+
+    def readable(self) -> bool:
+        """It is."""
+        return True
+
+    def readinto(self, buffer: Any, /) -> int:
+        """Unpack at least one byte, unless the file has ended. Raise EOFError or ValueError for a damaged one."""
+        while not (count := self.unpacked.readinto(buffer)):
+            if not (packed := self.frame.unused_data or self.file.read(ZSTD_INPUT_BYTES)):
+                if not self.frame.eof:
+                    raise EOFError("the compressed data ends too early")
+                break
+            if self.frame.eof:
+                self.frame = self.decompressor.decompressobj()
+            try:
+                self.unpacked = io.BytesIO(self.frame.decompress(packed))
+            except self.zstandard.ZstdError as error:
+                raise ValueError(error) from error
+        return count
 
 
 @dataclass

@@ -29,7 +29,9 @@ base_required_packages:
   # vm
   - python3-pycdlib
   - python3-pyvmomi
+  - python3-xxhash
   - python3-yaml
+  - python3-zstandard
 
 # A cluster without Ceph leaves out these of the lists here, and has the others instead.
 base_ceph_packages: [ceph-common, ceph-mgr, ceph-mon, ceph-osd, ceph-volume, python3-rados, python3-rbd, qemu-block-extra]

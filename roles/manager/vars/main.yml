@@ -26,6 +26,8 @@ manager_packages:
   - python3-typer
   - python3-uvicorn
   - python3-websockets
+  - python3-xxhash
+  - python3-zstandard
 manager_directory: "{{ lookup('cairn.hci.checked', 'manager_ldap') or {} }}"
 manager_order: "{{ lookup('cairn.hci.checked', 'manager_acme') or {} }}"
 # Only for those who use them.

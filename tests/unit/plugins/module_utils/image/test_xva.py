@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-import ctypes
 import gzip
 import io
+import sys
 import tarfile
+import tracemalloc
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.image import native
+import zstandard
 from ansible_collections.cairn.hci.plugins.module_utils.image.appliance import read_machine
+from ansible_collections.cairn.hci.plugins.module_utils.image.xva import CHECKSUMS, Zstd
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.xva import read_blocks
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.foreign import host_variables
@@ -22,9 +24,13 @@ FILES = files_of(SMALL)
 
 
 def zstd(data):
-    target, function = ctypes.create_string_buffer(len(data) + MIB), ctypes.CDLL("libzstd.so.1").ZSTD_compress
-    length = function(target, ctypes.c_size_t(len(target)), data, ctypes.c_size_t(len(data)), 1)
-    return target.raw[:length]
+    return zstandard.compress(data, 1)
+
+
+def pzstd(data):
+    """With a frame to skip, which has the length of the next."""
+    frame = zstd(data)
+    return b"\x50\x2a\x4d\x18\4\0\0\0" + len(frame).to_bytes(4, "little") + frame
 
 
 def repacked(data):
@@ -44,6 +50,7 @@ PACKINGS = {
     "gzip": lambda data: gzip.compress(data, 1),
     "zstd": zstd,
     "zstd in two frames": lambda data: zstd(data[:70000]) + zstd(data[70000:]),
+    "pzstd": lambda data: pzstd(data[:100]) + pzstd(b"") + pzstd(data[100:]),
     "repacked": repacked,
 }
 
@@ -92,7 +99,7 @@ def test_an_empty_piece_takes_a_number_but_no_room(read):
 
 
 def test_the_hash_is_xxh64():
-    assert (native.xxh64(b""), native.xxh64(b"abc")) == (0xEF46DB3751D8E999, 0x44BC2CF5AD770999)
+    assert [CHECKSUMS[".xxhash"](data) for data in (b"", b"abc")] == ["ef46db3751d8e999", "44bc2cf5ad770999"]
 
 
 def test_a_last_piece_that_is_filled_up_and_the_memory_of_a_suspended_vm_are_left_out(read):
@@ -263,6 +270,32 @@ def test_a_file_that_was_replaced_after_its_check_is_not_copied(read):
         contents(machine)
 
 
-def test_a_missing_library_is_named():
-    with pytest.raises(ResourceError, match=r"needs the library libcairn-none, .* NODE:/PATH"):
-        native.library("cairn-none")
+def test_zstd_may_only_end_between_two_frames():
+    first, second = (zstandard.ZstdCompressor(write_checksum=True).compress(one * MIB) for one in (b"a", b"b"))
+    whole = first + second
+    for cut in set(range(1, len(whole))) - {len(first)}:
+        with pytest.raises(EOFError):
+            Zstd(io.BytesIO(whole[:cut])).read()
+    assert Zstd(io.BytesIO(whole)).read() == b"a" * MIB + b"b" * MIB
+    for damaged in (whole[:-1] + bytes([whole[-1] ^ 1]), whole + b"no frame"):
+        with pytest.raises(ValueError, match=r"checksum|frame"):
+            Zstd(io.BytesIO(damaged)).read()
+
+
+def test_a_highly_compressed_file_is_not_unpacked_at_once():
+    packer = zstandard.ZstdCompressor(1).compressobj()
+    packed = b"".join(packer.compress(bytes(MIB)) for _ in range(256)) + packer.flush()
+    tracemalloc.start()
+    try:
+        assert Zstd(io.BytesIO(packed)).read(9) == bytes(9)
+        assert tracemalloc.get_traced_memory()[1] < 80 * MIB
+    finally:
+        tracemalloc.stop()
+
+
+@pytest.mark.parametrize("name", ["xxhash", "zstandard"])
+def test_a_missing_library_is_named(read, monkeypatch, name):
+    packed = zstd(xva(SMALL))
+    monkeypatch.setitem(sys.modules, name, None)
+    with pytest.raises(ResourceError, match=rf"a\.xva needs the Python library {name}, .* python3-{name}"):
+        read(packed, "a.xva")
