@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import shlex
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -104,8 +104,9 @@ def is_connected(remote: str, database: str) -> bool:
 class Northbound:
     """A connection to the database. Columns that refer to other rows have the marks of those."""
 
-    def __init__(self) -> None:
-        """Connect to the leader, and read everything."""
+    def __init__(self, tables: Mapping[str, str] = TABLES, seconds: float = PATIENCE) -> None:
+        """Connect to the leader, and read these columns of these tables. `seconds` limits each wait for it."""
+        self.tables, self.seconds = tables, seconds
         self.databases, files = read_environment()
         remotes = self.databases[NORTHBOUND]
         self.library, stream = library("db.idl"), library("stream").Stream
@@ -115,7 +116,7 @@ class Northbound:
             stream.ssl_set_ca_cert_file(files["-C"])
         text = read_schema(remotes)
         schema = self.library.SchemaHelper(schema_json=text)
-        for table, columns in TABLES.items():
+        for table, columns in tables.items():
             # An older version of OVN lacks some.
             there = [one for one in columns.split() if one in text["tables"][table]["columns"]]
             schema.register_columns(table, ["external_ids", *there])
@@ -124,11 +125,16 @@ class Northbound:
         # In a new cluster, OVN's own daemon creates this row when it starts.
         self.wait(lambda: bool(self.idl.tables["NB_Global"].rows))
 
+    def close(self) -> None:
+        """Disconnect."""
+        self.idl.close()
+
     def wait(self, done: Callable[[], bool]) -> None:
         """Exchange messages until something is done."""
-        until = time.monotonic() + PATIENCE
+        until = time.monotonic() + self.seconds
         while not done():
             if time.monotonic() > until:
+                self.close()
                 raise ResourceError(
                     "OVN's northbound database has no leader; start ovn-central on most of the nodes that have it."
                 )
@@ -146,7 +152,7 @@ class Northbound:
     def rows(self) -> dict[str, Any]:
         """Our rows by table and mark, and the global one."""
         found = dict(zip([GLOBAL], self.idl.tables["NB_Global"].rows.values(), strict=False))
-        for table in TABLES:
+        for table in self.tables:
             for row in self.idl.tables[table].rows.values():
                 if MARK in row.external_ids:
                     found[f"{table} {row.external_ids[MARK]}"] = row

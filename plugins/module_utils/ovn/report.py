@@ -10,6 +10,9 @@ from __future__ import annotations
 
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
+# All that is needed to tell where the routers run. These tables don't grow with the number of VMs.
+ROUTER_TABLES = {"NB_Global": "", "Logical_Router_Port": "ha_chassis_group status", "HA_Chassis_Group": ""}
+
 
 def describe_networks(rows: dict[str, Object]) -> Object:
     """The VMs' interfaces and the node of each router, from our rows in the northbound database."""

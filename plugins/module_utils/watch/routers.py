@@ -5,17 +5,16 @@
 
 from __future__ import annotations
 
-import re
+import os
 import threading
-from pathlib import Path
+from contextlib import closing
 
-from ansible_collections.cairn.hci.plugins.module_utils.basics import execute
+from ansible_collections.cairn.hci.plugins.module_utils.ovn.database import SETTINGS, Northbound
+from ansible_collections.cairn.hci.plugins.module_utils.ovn.report import ROUTER_TABLES, describe_networks
+from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.watch.watcher import Watcher, pause
 
-# Where OVN's databases are; missing without isolated networks.
-SETTINGS = Path("/etc/default/ovn-nbctl")
-ASK = """set -a; . "$0"; exec ovn-nbctl --timeout=5 --bare --columns=external_ids,status \\
-    find Logical_Router_Port 'ha_chassis_group!=[]'"""
+ANSWER_SECONDS = 5
 # Seconds between questions, at least.
 REST = 10
 
@@ -24,7 +23,7 @@ def routers(watcher: Watcher, bell: threading.Event) -> None:
     """Report the routers whenever one has moved; null if OVN's databases don't answer."""
     known = None
     while True:
-        if watcher.cluster and SETTINGS.exists():
+        if watcher.cluster and os.path.exists(SETTINGS):
             found = query()
             if known != (found,):
                 known = (found,)
@@ -36,15 +35,9 @@ def routers(watcher: Watcher, bell: threading.Event) -> None:
 
 def query() -> dict[str, str] | None:
     """Return the node of each router; an empty name if there is none."""
-    done = execute("sh", "-c", ASK, str(SETTINGS), capture_output=True)
-    return parse(done.stdout) if done.returncode == 0 else None
-
-
-def parse(text: str) -> dict[str, str]:
-    """Return the node of each router from the ports to their uplinks, which are separated by empty lines."""
-    found = {}
-    for port in text.split("\n\n"):
-        if name := re.search(r"\bcairn=router-([^/\s]+)/", port):
-            node = re.search(r"\bhosting-chassis=(\S+)", port)
-            found[name[1]] = node[1] if node else ""
-    return found
+    try:
+        with closing(Northbound(ROUTER_TABLES, ANSWER_SECONDS)) as northbound:
+            found = describe_networks(northbound.read())["routers"]
+    except ResourceError:
+        return None
+    return {router: node or "" for router, node in found.items()}

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import subprocess
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
@@ -12,7 +13,9 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.module import SilentModule
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.database import Northbound
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import port_name
+from ansible_collections.cairn.hci.plugins.module_utils.ovn.report import describe_networks
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.rows import router_mac
+from ansible_collections.cairn.hci.plugins.module_utils.watch import routers
 
 Configure = Callable[..., dict[str, Any]]
 WEB1, WEB2, DB1 = (f"52:54:00:00:00:0{number}" for number in (1, 2, 3))
@@ -273,6 +276,21 @@ def test_what_ovn_has_decided_is_reported(configure: Configure, run_module: Any)
     ]
     assert {one["vm"]: one["addresses"] for one in found["interfaces"]} == addresses
     assert found["routers"] == {"main": None}
+
+
+def test_the_manager_hears_of_the_same_routers(configure: Configure, tmp_path: Path) -> None:
+    configure()
+    # As there, not in the main thread.
+    with ThreadPoolExecutor() as threads:
+        assert threads.submit(routers.query).result() == {"main": ""}
+    (tmp_path / "nb.socket").unlink()
+    assert routers.query() is None
+
+
+def test_a_router_runs_where_its_uplink_is() -> None:
+    port = {"external_ids": {"cairn": "router-main/lan"}, "status": {"hosting-chassis": "node2"}}
+    rows = {"Logical_Router_Port router-main/lan": port | {"ha_chassis_group": ["router-main"]}}
+    assert describe_networks(rows)["routers"] == {"main": "node2"}
 
 
 def test_a_lost_member_of_the_databases_is_reported(
