@@ -7,3 +7,4 @@ breaking_changes:
   - import.yml - The controller needs the Python packages ``xxhash`` and ``zstandard`` to read an XVA file of its own. Install ``requirements.txt`` again.
 bugfixes:
   - manager - A tab or another control character in the text of a problem no longer makes Prometheus reject all of the manager's metrics.
+  - manager, report.yml - The memory that a node has for VMs no longer includes what it keeps for restic. Preflight always left that out.

@@ -23,6 +23,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.read import reader
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import node_facts
 from ansible_collections.cairn.hci.plugins.plugin_utils.reports.status import table
 from ansible_collections.cairn.hci.plugins.plugin_utils.services.plan import service_memory
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.backup import restic_memory
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.candidates import needs_of
 
 LARGEST = 10
@@ -83,10 +84,10 @@ def declared_usage(hostvars: Mapping[str, Object], groups: Mapping[str, list[str
     needs = [needs_of(vm, {}, frozenset()) for vm in present]
     for name, node in nodes.items():
         node.facts = facts[name]
-    reserved = service_memory(inventory)
+    served, restic = service_memory(inventory), restic_memory(inventory)
     # AWX leaves out disabled hosts, which are still members.
     rooms: Object = {name: None for own in facts.values() if own for name in own["hosts"]}
-    rooms |= {name: _room(node, facts[name], set(vms), reserved.get(name, 0)) for name, node in nodes.items()}
+    rooms |= {name: _room(node, facts[name], set(vms), served.get(name, 0) + restic) for name, node in nodes.items()}
     return {
         "vms": vms,
         "groups": {group: sorted(names) for group, names in members.items() if names},

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The memory that a node keeps for itself and for Ceph. Pure.
+"""The memory that a node keeps for itself, for Ceph and for restic. Pure.
 
 There are two sums. No cluster gets by with less than the first. The second follows Ceph's hardware recommendations.
 
@@ -10,10 +10,12 @@ Private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import NEVER
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, parse_size
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.quotas import size_or_zero
 
 GIB = 1024 * MIB
 # osd_memory_target is only a target: OSDs exceed it during recovery, and the kernel reclaims what they free late.
@@ -23,6 +25,9 @@ KERNEL_SHARE = 0.02
 # A monitor with its manager. On a small node, the cluster is small, too, and they never fill their caches.
 MONITOR, MONITOR_SHARE = 5 * GIB, 1 / 16
 USUAL_RESERVE = 2 * GIB
+TIB = 1024 * GIB
+# A TiB makes almost a million entries in restic's index, which a backup and a restore on one node each hold in memory.
+RESTIC_PER_TIB = 256 * MIB
 
 
 def least_reserve(settings: Mapping[str, Any], osds: int) -> int:
@@ -39,6 +44,16 @@ def advised_reserve(settings: Mapping[str, Any], osds: int, memory: int, *, moni
     if _own(settings) == USUAL_RESERVE:
         more += KERNEL_SHARE * memory + (min(MONITOR, MONITOR_SHARE * memory) if monitor else 0)
     return least_reserve(settings, osds) + int(more) // MIB * MIB
+
+
+def restic_reserve(setting: Callable[[str], Any], vms: Iterable[Mapping[str, Any]]) -> int:
+    """The bytes that a node keeps for the backups of these VMs. Up to a TiB of disks, its own reserve is enough."""
+    if not setting("backup_repository"):
+        return 0
+    if given := setting("backup_memory"):
+        return size_or_zero(given)
+    disks = [disk for vm in vms if vm.get("vm_backup") != NEVER for disk in vm.get("vm_disks") or []]
+    return sum(size_or_zero(disk.get("size")) for disk in disks) // TIB * RESTIC_PER_TIB
 
 
 def overcommitted(settings: Mapping[str, Any], room: int) -> int:

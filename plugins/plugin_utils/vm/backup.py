@@ -11,11 +11,10 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import NEVER
 from ansible_collections.cairn.hci.plugins.module_utils.hours import is_daily
 from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, parse_size
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.reserve import restic_reserve
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import flavours
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import BackupPlan
@@ -24,8 +23,6 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm.cloud_init import PRI
 
 REPOSITORY = re.compile(r"/.+|sftp:(//)?[^:/]+(:\d+)?[:/].+|rest:https?://.+|s3:[^/]*(//)?[^/]+/.+|nfs:[^/]+:/.*")
 KINDS = "sftp:user@host:/path, rest:https://host:8000/path/, s3:https://host/bucket/path, nfs:host:/path, or a folder"
-# A TiB makes almost a million entries in restic's index, which a backup and a restore on one node each hold in memory.
-TIB, MEMORY_PER_TIB = 1 << 40, 256 * MIB
 # A VM is recorded with the size that it has. Where it is restored, its flavour may be another, or missing.
 # The images are the cluster's, and their paths differ between controllers.
 LEFT_OUT = {*PRIVATE, "vm_images", flavours.CHOICE, flavours.ALL}
@@ -81,15 +78,8 @@ def plan(inventory: Inventory) -> BackupPlan | None:
 
 
 def restic_memory(inventory: Inventory) -> int:
-    """Return the bytes that each node keeps for restic. Up to a TiB of disks, the host's own reserve is enough."""
-    if not inventory.cluster("backup_repository"):
-        return 0
-    if given := inventory.cluster("backup_memory"):
-        return parse_size(given)
-    disks = [
-        disk for vm in inventory.ordinary_vms() if vm.get("vm_backup") != NEVER for disk in vm.get("vm_disks") or []
-    ]
-    return sum(parse_size(disk["size"]) for disk in disks if disk.get("size")) // TIB * MEMORY_PER_TIB
+    """Return the bytes that each node keeps for restic."""
+    return restic_reserve(inventory.cluster, (vm.vars for vm in inventory.ordinary_vms()))
 
 
 def rules(vm: Machine) -> Object:

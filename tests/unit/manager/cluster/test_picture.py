@@ -13,7 +13,6 @@ from typing import Any
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.tiny.mark import guest_uuid
 from ansible_collections.cairn.hci.plugins.module_utils.watch.machine import addresses
-from ansible_collections.cairn.hci.plugins.module_utils.watch.routers import parse
 from cairn.models import Level, NodeState, VmState
 from cairn.server.cluster.news.domains import Domain
 from cairn.server.cluster.news.known import Known
@@ -75,6 +74,16 @@ def test_the_memory_of_a_storage_vm_is_not_overcommitted(healthy: Recording) -> 
     before = healthy.state.nodes[1].room
     healthy.know(nodes={"node2": {"libvirt_memory_overcommit": 2}}, groups={"storage_vms": [vm.name]})
     assert before - healthy.state.nodes[1].room == vm.memory
+
+
+def test_the_memory_of_restic_is_no_room_for_vms(healthy: Recording) -> None:
+    large = {"vm_disks": [{"size": "4TiB"}, {"size": None}]}
+    vms = {"a": large, "b": large | {"vm_backup": "never"}, "c": large | {"vm_state": "absent"}, "osd": large}
+    rooms = []
+    for own in ({}, {"backup_repository": "/mnt"}, {"backup_repository": "/mnt", "backup_memory": "2GiB"}):
+        healthy.know(nodes={"node2": own}, groups={"storage_vms": ["osd"]}, vms=vms)
+        rooms.append(healthy.state.nodes[1].room)
+    assert [rooms[0] - room for room in rooms] == [0, GIB, 2 * GIB]
 
 
 def test_a_vm_has_the_groups_of_the_inventory(healthy: Recording) -> None:
@@ -366,10 +375,9 @@ def test_networks_with_the_nodes_of_their_routers(healthy: Recording) -> None:
         return networks(declared, healthy.state).networks[1]
 
     assert (blue().outside, blue().through) == ("192.0.2.50 on lan", "unknown")
-    port = "cairn=router-main/lan\nhosting-chassis=node2\n"
-    healthy.watch.hear(healthy.watch.speaker, {"at": 9, "routers": parse(port)})
+    healthy.watch.hear(healthy.watch.speaker, {"at": 9, "routers": {"main": "node2"}})
     assert blue().through == "node2"
-    healthy.watch.hear(healthy.watch.speaker, {"at": 9, "routers": parse("cairn=router-main/lan\n\n")})
+    healthy.watch.hear(healthy.watch.speaker, {"at": 9, "routers": {"main": ""}})
     assert blue().through == "NO NODE"
     assert [one.address for one in networks(declared, healthy.state).balancers] == ["192.0.2.70 tcp/80"]
 

@@ -39,6 +39,12 @@ def test_the_largest_node_is_kept_for_a_failover(spare: bool, mib: int) -> None:
     assert (memory["used"], memory["capacity"]) == (3 * GIB + 2 * overhead(), mib * 1024**2)
 
 
+def test_the_memory_of_restic_is_no_room_for_vms() -> None:
+    backups = {"backup_repository": "/mnt", "backup_memory": "1GiB"}
+    without, beside = (report_of({}, ha_spare=False, **own)[0]["limits"][0]["capacity"] for own in ({}, backups))
+    assert without - beside == 3 * GIB
+
+
 def test_a_node_that_is_off_keeps_its_size() -> None:
     before, sample = report_of({})
     after = report_of({"2027-01-15": sample}, silent="b")[0]

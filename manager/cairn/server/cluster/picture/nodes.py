@@ -7,8 +7,12 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import sleep
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import BMC
-from ansible_collections.cairn.hci.plugins.module_utils.units import natural
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.reserve import advised_reserve, overcommitted
+from ansible_collections.cairn.hci.plugins.module_utils.units import in_brackets, natural
+from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.reserve import (
+    advised_reserve,
+    overcommitted,
+    restic_reserve,
+)
 
 from cairn.models import Bmc, Link, Node, NodeState
 from cairn.server.cluster.news.known import Known
@@ -21,7 +25,7 @@ def nodes(known: Known) -> Iterator[Node]:
     """Yield all nodes of the inventory and of the cluster."""
     others = known.pacemaker.nodes if known.pacemaker else {}
     asleep = sleep.in_stage(known.pacemaker.cib, *sleep.OUT) if known.pacemaker else set()
-    fences = list(fenced_by(known))
+    fences, restic = list(fenced_by(known)), restic_memory(known)
     for name in sorted({*known.nodes, *others}, key=natural):
         machine, settings = known.machines.get(name) or Machine(name), known.nodes.get(name, {})
         osds = known.ceph.osds_of(name) if known.ceph else []
@@ -34,7 +38,7 @@ def nodes(known: Known) -> Iterator[Node]:
             cpus=machine.cpus,
             cpu=machine.cpu if machine.answers else None,
             memory=machine.memory,
-            room=room(machine, settings, len(osds), locked(machine, known), monitor=bool(monitor)),
+            room=room(machine, known, len(osds), restic, monitor=bool(monitor)),
             monitor=name in known.etcd["quorum"] if known.etcd and name in known.etcd["members"] else monitor,
             fenced_by=[kind for node, kind in fences if node == name],
             bmc=bmc(name, settings.get("ha_bmc"), known),
@@ -70,14 +74,22 @@ def locked(machine: Machine, known: Known) -> int:
     )
 
 
-def room(machine: Machine, settings: Mapping[str, Any], osds: int, held: int, *, monitor: bool) -> int:
+def restic_memory(known: Known) -> int:
+    """Return the memory that each node keeps for restic."""
+    storage_vms = known.groups.get("storage_vms", ())
+    vms = (vm for name, vm in known.vms.items() if vm.get("vm_state") != "absent" and name not in storage_vms)
+    return restic_reserve(next(iter(known.nodes.values()), {}).get, vms)
+
+
+def room(machine: Machine, known: Known, osds: int, restic: int, *, monitor: bool) -> int:
     """Return the memory for VMs, as preflight calculates it."""
+    settings = known.nodes.get(machine.name, {})
     if settings.get("ha_witness"):
         return 0
     if settings.get("ceph_osd_placement") == "vm":
         osds = 0
-    real = max(machine.memory - advised_reserve(settings, osds, machine.memory, monitor=monitor), 0)
-    return real + overcommitted(settings, real - held)
+    real = max(machine.memory - advised_reserve(settings, osds, machine.memory, monitor=monitor) - restic, 0)
+    return real + overcommitted(settings, real - locked(machine, known))
 
 
 def links(machine: Machine, settings: Mapping[str, Any]) -> Iterator[Link]:
@@ -101,10 +113,9 @@ def bmc(node: str, declared: Any, known: Known) -> Bmc | None:
     if not isinstance(declared, Mapping) or not declared.get("address"):
         return None
     kind, address, status = str(declared.get("type") or "ipmi"), str(declared["address"]), known.pacemaker
-    host = f"[{address}]" if ":" in address else address
     port = f":{declared['port']}" if kind == "redfish" and declared.get("port") else ""
     answers = status.works(f"{BMC}{node}") if status and f"{BMC}{node}" in status.resources else None
-    return Bmc(type=kind, address=address, url=f"https://{host}{port}/", answers=answers)
+    return Bmc(type=kind, address=address, url=f"https://{in_brackets(address)}{port}/", answers=answers)
 
 
 def fenced_by(known: Known) -> Iterator[tuple[str, str]]:
