@@ -8,7 +8,6 @@ The exporter for nodes passes the file on to Prometheus. cairn-metrics.timer sta
 
 from __future__ import annotations
 
-import os
 import ssl
 import subprocess
 import time
@@ -19,6 +18,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.basics import ADMIN, CONF, execute
+from ansible_collections.cairn.hci.plugins.module_utils.config_file import write_atomically
 from ansible_collections.cairn.hci.plugins.module_utils.disk import smart, smartctl
 from ansible_collections.cairn.hci.plugins.module_utils.node.updates import waiting_updates
 from ansible_collections.cairn.hci.plugins.module_utils.prometheus import Sample, exposition
@@ -138,7 +138,5 @@ def main() -> int:
             traceback.print_exc()
             failed.add(part)
         samples.append(("cairn_metrics_failed", {"part": part}, part in failed))
-    new = FILE.with_suffix(".new")
-    new.write_text(exposition(MEANINGS, samples), encoding="utf-8")
-    os.replace(new, FILE)
+    write_atomically(FILE, exposition(MEANINGS, samples).encode(), 0o644)
     return int(bool(failed))

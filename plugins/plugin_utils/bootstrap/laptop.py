@@ -19,6 +19,7 @@ from typing import TypeVar
 
 from ansible import constants
 from ansible_collections.cairn.hci.plugins.module_utils.command import output, run, succeeds
+from ansible_collections.cairn.hci.plugins.module_utils.config_file import write_atomically
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 
 Answer = TypeVar("Answer")
@@ -37,12 +38,7 @@ def scratch(name: str) -> Path:
 def write_safely(path: Path, text: str, mode: int = 0o644) -> None:
     """Write a file so that it is complete or missing, whenever the run is interrupted."""
     path.parent.mkdir(parents=True, exist_ok=True, mode=0o755 if mode & 0o044 else 0o700)
-    new = path.with_name(f".{path.name}.new")
-    with open(new, "w", encoding="utf-8", opener=lambda file, flags: os.open(file, flags, mode)) as file:
-        file.write(text)
-        file.flush()
-        os.fsync(file.fileno())
-    new.replace(path)
+    write_atomically(path, text.encode(), mode)
 
 
 def host_key_options() -> list[str]:
