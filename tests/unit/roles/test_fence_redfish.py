@@ -5,11 +5,14 @@ from __future__ import annotations
 import base64
 import hashlib
 import json
+import os
+import signal
 import ssl
 import subprocess
 import sys
 import threading
 from collections.abc import Iterator
+from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
@@ -106,6 +109,17 @@ def node(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return root
 
 
+def end_agents(node: Path) -> bool:
+    """Kill what this launcher has left in sessions of their own, which try for ten minutes. Return whether any was."""
+    launcher, found = bytes(node / "usr/sbin/fence_cairn_bmc"), False
+    for process in Path("/proc").glob("[0-9]*"):
+        with suppress(OSError):
+            if launcher in (process / "cmdline").read_bytes().split(b"\0"):
+                found = True
+                os.kill(int(process.name), signal.SIGKILL)
+    return found
+
+
 @pytest.fixture
 def bmc(node: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Service]:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
@@ -120,6 +134,7 @@ def bmc(node: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Service]:
         threading.Thread(target=service.serve_forever, args=(0.01,), daemon=True).start()
         yield service
         service.shutdown()
+    assert wait(lambda: not end_agents(node), 20, pause=0.01)
 
 
 def preflight(bmc: Service, **more: object) -> dict:
