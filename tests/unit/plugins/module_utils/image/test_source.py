@@ -85,6 +85,37 @@ def test_a_url_with_an_unescaped_character_is_explained_without_its_secrets(serv
     assert "hush" not in str(caught.value)
 
 
+class Guarded(Handler):
+    """Demands a login, and then refers to the server `after` it, if there is one."""
+
+    def do_GET(self) -> None:
+        self.server.logins.append(login := self.headers["Authorization"])
+        self.send_response(302 if login and self.server.after else 401)
+        self.send_header("WWW-Authenticate", 'Basic realm="images"')
+        self.send_header("Location", f"{self.server.after}/disk")
+        self.end_headers()
+
+
+@pytest.mark.parametrize("login", ["me:hush@", ""], ids=["in the URL", "in .netrc"])
+def test_a_login_does_not_follow_a_redirection_to_another_host(tmp_path, monkeypatch, login):
+    (tmp_path / "netrc").write_text("machine 127.0.0.1 login me password hush")
+    monkeypatch.setenv("NETRC", str(tmp_path / "netrc"))
+    with (
+        ThreadingHTTPServer(("127.0.0.1", 0), Guarded) as first,
+        ThreadingHTTPServer(("127.0.0.2", 0), Guarded) as other,
+    ):
+        for one, after in ((first, f"http://127.0.0.2:{other.server_port}"), (other, "")):
+            one.logins, one.after = [], after
+            threading.Thread(target=one.serve_forever, args=(0.01,), daemon=True).start()
+        try:
+            with pytest.raises(ResourceError, match="returned 401"):
+                source(f"http://{login}127.0.0.1:{first.server_port}/disk", tmp_path)
+        finally:
+            first.shutdown()
+            other.shutdown()
+    assert (first.logins[-1], other.logins) == ("Basic bWU6aHVzaA==", [None])
+
+
 def test_a_server_that_is_not_there(tmp_path: Path) -> None:
     with pytest.raises(ResourceError, match="can't be downloaded"):
         source("http://127.0.0.1:1/disk", tmp_path)
