@@ -111,9 +111,9 @@ unknown: [test-wide]
 
 # A path is a file or a folder; * stays within one name, and braces work as in a shell. Each of these rows counts.
 also:
-  - {what: RBD images and seeds, run: [test-wide], paths: ["plugins/module_utils/pools/{ceph,image*.py}"]}
+  - {what: RBD images and UEFI variables, run: [test-wide], paths: ["plugins/module_utils/pools/{ceph,image*.py,secure_boot.py}"]}
   - {what: the locks of disks, run: [test-outages], paths: [plugins/module_utils/pools/ceph/lock.py]}
-  - {what: the seeds of cloud-init, run: [test-evening], paths: [plugins/module_utils/pools/ceph/seed.py]}
+  - {what: the seeds of cloud-init, run: [test-evening], paths: [plugins/module_utils/pools/seeds.py]}
   - {what: erasing a node without Ceph, run: [test-mirrored], paths: [playbooks/node/erase.yml]}
   - {what: etcd's part of procedures, run: [test-mirrored], paths: ["playbooks/store/{etcd,part.yml}"]}
   - {what: moving VMs away and back, run: ["test-operations:operations"], paths: ["playbooks/node/{empty,refill}.yml"]}

@@ -119,7 +119,7 @@ seeds:
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
-from ansible_collections.cairn.hci.plugins.module_utils.pools.parts import Seeds
+from ansible_collections.cairn.hci.plugins.module_utils.pools.seeds import Seeds
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 
 OPTIONS: Object = {

@@ -62,7 +62,7 @@ CONTROLLER = (
     {"plugin_utils/adoption", "plugin_utils/work", "plugin_utils/xcp"},
     {"action", "callback", "filter", "inventory", "lookup", "vars"},
 )
-KNOW_ALL_POOLS = ("assignment", "creation", "disposal", "images", "parts", "places", "storage")
+KNOW_ALL_POOLS = ("assignment", "creation", "disposal", "images", "places", "secure_boot", "seeds", "storage")
 # Ceph itself: our code for it, its bindings, and the connection behind the pools.
 CEPH = re.compile(
     r"module_utils\.(ceph|osd|pools\.ceph|store\.ceph\w*)[ .]|^ *import (rados|rbd)\b|storage\.(ceph|cluster)\b"
@@ -73,8 +73,6 @@ CEPH = re.compile(
 MAY_USE_CEPH = (
     # What is behind these three.
     "module_utils/pools/ceph/*",
-    "module_utils/pools/images.py",
-    "module_utils/pools/parts.py",
     "module_utils/pools/storage.py",
     "module_utils/store/opener.py",
     # Their subject is Ceph. In other packages, the file's name says so.

@@ -27,6 +27,8 @@ class Capabilities:
     thin: bool = False  # a volume takes only the room of its data
     snapshots: bool = False
     linked_clones: bool = False  # a clone shares the data of its origin; otherwise it is a copy
+    own_library: bool = False  # this process writes volumes without QEMU, and can work on many at once
+    tells_unfinished: bool = False  # it knows an interrupted creation, so an empty volume needs no temporary name
     instant_restore: bool = False  # a volume can be used while a restore or an import still fills it
     changed_blocks: bool = False  # it knows what has changed between two snapshots
     fences: bool = False  # the fence's mark stops a node's writes; otherwise that takes a BMC or a watchdog
@@ -56,6 +58,8 @@ CAPABILITIES = {
         thin=True,
         snapshots=True,
         linked_clones=True,
+        own_library=True,
+        tells_unfinished=True,
         instant_restore=True,
         changed_blocks=True,
         fences=True,

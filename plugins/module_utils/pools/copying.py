@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Make a volume with the data of another one, or of a file, in a pool of any kind. QEMU's own tool copies.
+"""Make a volume with data, in a pool of any kind. Whatever fills one does that within :func:`unfinished`.
 
 Private to the collection.
 """
@@ -14,9 +14,9 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, suppress
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import start
-from ansible_collections.cairn.hci.plugins.module_utils.image.source import qemu_img
+from ansible_collections.cairn.hci.plugins.module_utils.image.source import Source, qemu_img
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import UNFINISHED
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, PoolSilent, QemuImage
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, PoolSilent, QemuImage, Volume
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 # Ceph takes 30 s to forget a client that was killed.
@@ -48,11 +48,17 @@ def convert(source: QemuImage, target: QemuImage, what: str) -> None:
 
 
 @contextmanager
-def unfinished(pool: Pool, name: str, size: int) -> Iterator[str]:
-    """Yield the temporary name of a new volume. It gets its own at the end, or is removed after an error."""
+def unfinished(pool: Pool, name: str, start: int | Volume) -> Iterator[str]:
+    """Yield the temporary name of a new volume. It gets its own at the end, or is removed after an error.
+
+    `start` is the size of an empty one, or an open volume that it copies with its snapshots.
+    """
     if pool.clear_unfinished(name, BUSY_SECONDS):
         raise ResourceError(f"Image {pool.name}/{name} was created by another run meanwhile; run this again.")
-    pool.create(name + UNFINISHED, size)
+    if isinstance(start, int):
+        pool.create(name + UNFINISHED, start)
+    else:
+        pool.copy_from(start, name + UNFINISHED)
     try:
         yield name + UNFINISHED
         pool.rename(name + UNFINISHED, name)
@@ -64,8 +70,19 @@ def unfinished(pool: Pool, name: str, size: int) -> Iterator[str]:
         raise
 
 
+def fill_from_file(pool: Pool, name: str, source: Source, notes: Mapping[str, str], size: int = 0) -> None:
+    """Make a volume of at least `size` from a verified file."""
+    if not pool.can.own_library:
+        fill(pool, name, QemuImage(source.path, source.format), notes, size)
+        return
+    with unfinished(pool, name, max(size, source.size)) as new:
+        pool.load(new, source)
+        with pool.open(new) as volume:
+            volume.set_notes(notes)
+
+
 def fill(pool: Pool, name: str, source: QemuImage, notes: Mapping[str, str], size: int = 0) -> None:
-    """Make a volume of at least `size` from an image."""
+    """Make a volume of at least `size` from an image. QEMU's own tool copies."""
     with filled(pool, name, source, notes, size):
         pass
 
@@ -82,6 +99,5 @@ def filled(pool: Pool, name: str, source: QemuImage, notes: Mapping[str, str], s
         with pool.qemu_image(new) as target:
             convert(source, target, what)
         with pool.open(new) as volume:
-            for key, text in notes.items():
-                volume.set_note(key, text)
+            volume.set_notes(notes)
         yield

@@ -19,12 +19,15 @@ from enum import StrEnum
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.image.source import Source
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import Capabilities
 from ansible_collections.cairn.hci.plugins.module_utils.pools.changes import Changes
 from ansible_collections.cairn.hci.plugins.module_utils.pools.filling import Filling
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ORIGIN, UNFINISHED, trash_name
+from ansible_collections.cairn.hci.plugins.module_utils.pools.image_plan import shows_users
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ORIGIN, UNFINISHED, path_of, trash_name
+from ansible_collections.cairn.hci.plugins.module_utils.pools.parallel import each
 from ansible_collections.cairn.hci.plugins.module_utils.pools.trash import Trash
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.units import human
 
 # Stands for the domain of a VM that runs on a node whose libvirt does not answer.
@@ -159,6 +162,15 @@ class Volume(ABC):
         """Return one note."""
         return self.notes().get(key)
 
+    def set_notes(self, notes: Mapping[str, str]) -> None:
+        """Write several notes, one after the other."""
+        for key, text in notes.items():
+            self.set_note(key, text)
+
+    def is_used_by_others(self) -> bool:
+        """Whether anybody but the caller may write to it, on any node."""
+        return bool(self.users())
+
     def shows_holes(self) -> bool:
         """Whether QEMU can tell which parts are empty without reading them."""
         return self.pool.can.disk_type != "block"
@@ -204,6 +216,20 @@ class Volume(ABC):
     def clones(self, snapshot: str) -> list[str]:
         """Return the paths of the linked clones that need a snapshot."""
         return []
+
+    # -- with the capability `linked_clones`
+
+    def protect(self, snapshot: str, *, on: bool = True) -> None:
+        """Allow clones of a snapshot, or no longer."""
+        raise self.pool.unsupported(f"protect the snapshot {snapshot} of {self.name}")
+
+    def flatten(self) -> None:
+        """Copy the data that a clone still shares with its origin."""
+        raise self.pool.unsupported(f"flatten {self.name}")
+
+    def set_features(self, names: Collection[str], *, on: bool) -> None:
+        """Enable or disable features of the module rbd_image."""
+        raise self.pool.unsupported(f"change the features of {self.name}")
 
 
 class Pool(ABC):
@@ -298,6 +324,18 @@ class Pool(ABC):
         """Return the same for several volumes, whose IDs are given by name."""
         return {name: self.notes(name, identity, prefix) for name, identity in volumes.items()}
 
+    def describe(self, items: list[Object], volumes: Mapping[str, str]) -> dict[str, Object]:
+        """Return the `items` of the module rbd_image that exist, by path. `volumes` is a listing of the pool."""
+
+        def look(item: Object) -> Object:
+            with self.open(item["name"], read_only=True) as volume:
+                own = {"size": volume.size(), "snapshots": sorted(volume.snapshots()), "metadata": volume.notes()}
+                users = {"users": volume.users()} if shows_users(item) else {}
+            plain: Object = {"parent": None, "features": [], "data_pool": None, "protected": [], "watchers": []}
+            return {"pool": item["pool"], "name": item["name"], **plain, **own, **users}
+
+        return {path_of(found): found for found in each(look, [item for item in items if item["name"] in volumes])}
+
     def sizes(self) -> dict[str, int]:
         """Return the size of each volume by name. Preflight asks every node, so a kind should be quicker."""
         found = {}
@@ -314,6 +352,10 @@ class Pool(ABC):
         """Move a volume without `users` to the trash. Raise VolumeBusy or VolumeMissing."""
         self.rename(name, trash_name(name))
 
+    def trash_for(self, name: str, seconds: int) -> None:
+        """The same, and refuse to delete it for some time."""
+        raise self.unsupported(f"keep {name} in the trash for {seconds} s")
+
     @property
     def bin(self) -> Trash:
         """Its trash."""
@@ -322,6 +364,22 @@ class Pool(ABC):
     def clone(self, name: str, origin: str, size: int) -> None:
         """Make a linked clone of at least this size from `pool/name@snapshot`. It may inherit the notes."""
         raise self.unsupported(f"make {name} a linked clone of {origin}")
+
+    def link(self, name: str, origin: str) -> None:
+        """The same from a snapshot that is protected already, with its size and without a note of the origin."""
+        raise self.unsupported(f"make {name} a linked clone of {origin}")
+
+    def describe_origin(self, name: str, snapshot: str) -> Object | None:
+        """Return `size` and `protected` of a snapshot; None if there is none that could have linked clones."""
+        return None
+
+    def with_layout(self, features: list[str] | None, data_pool: str | None) -> Pool:
+        """Return this pool such that its new volumes get these options of the module rbd_image, if it has them."""
+        return self
+
+    def load(self, name: str, source: Source) -> None:
+        """With the capability `own_library`: copy a file into an empty volume."""
+        raise self.unsupported(f"load {name} without QEMU")
 
     def copy_from(self, source: Volume, name: str) -> None:
         """Make a copy of an open volume that nobody uses, with its notes and snapshots."""

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import json
 import time
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from contextlib import AbstractContextManager, ExitStack
 from pathlib import Path
 from typing import Any
@@ -125,21 +125,24 @@ class Storage:
 
     def open(self, *, cache: bool = True) -> Storage:
         """Connect to Ceph, or else to the store. Without `cache`, an open image has none."""
-        if self.params is None or self.is_open:
-            return self
-        if self._stored:
+        if self.params is not None and self._stored and not self.is_open:
             self._connection = self._closing.enter_context(connection(self.params))
-        else:
-            # Only this node can work on its own pools, even if it has no monitor.
-            usual = self.declared and self.params["client"] == ADMIN and not self.params.get("keyring")
-            self.cluster = Cluster(self.params | ({"client": client_here()} if usual else {})).open()
-            try:
-                if not cache:
-                    self.cluster.rados.conf_set("rbd_cache", "false")
-                self._ceph = Pools(self.cluster)
-            except BaseException:
-                self.cluster.close()
-                raise
+        return self.open_pools(cache=cache)
+
+    def open_pools(self, *, cache: bool = True) -> Storage:
+        """Connect only as far as volumes need it: to Ceph, if there is one."""
+        if self.params is None or self._stored or self.is_open:
+            return self
+        # Only this node can work on its own pools, even if it has no monitor.
+        usual = self.declared and self.params["client"] == ADMIN and not self.params.get("keyring")
+        self.cluster = Cluster(self.params | ({"client": client_here()} if usual else {})).open()
+        try:
+            if not cache:
+                self.cluster.rados.conf_set("rbd_cache", "false")
+            self._ceph = Pools(self.cluster)
+        except BaseException:
+            self.cluster.close()
+            raise
         return self
 
     def close(self) -> None:
@@ -202,6 +205,24 @@ class Storage:
         if self._stored:
             raise ResourceError(f"There is no pool {name}; add it to storage_pools, and run site.yml.")
         return CephPool(name, self.ceph)
+
+    def pool_for_parts(self, path: str) -> Pool:
+        """Return the pool of a seed or of UEFI variables: one in Ceph, or else that in the store."""
+        pool = split(path)[0]
+        if not self._stored:
+            return CephPool(pool, self.ceph)
+        if pool not in self._stored:
+            raise ResourceError(
+                f"{path}: without Ceph, only the pool {self._stored[0]} has seeds and variables; name that."
+            )
+        return self[pool]
+
+    def listed_parts(self, paths: Collection[str]) -> dict[str, str]:
+        """Return the IDs of those seeds or variables that exist, by path. Each pool is listed once."""
+        pools = {split(path)[0]: self.pool_for_parts(path) for path in paths}
+        known = self.names - self.declared.keys()
+        there = {name: pool.volumes() if name in known else {} for name, pool in pools.items()}
+        return {f"{pool}/{name}": there[pool][name] for pool, name in map(split, paths) if name in there[pool]}
 
     def can(self, pool: str) -> Capabilities:
         """Return what a pool can do."""

@@ -11,13 +11,13 @@ from __future__ import annotations
 import errno
 import http.client
 from collections.abc import Callable, Iterator
-from contextlib import closing, suppress
+from contextlib import closing
 from functools import partial
 from http import HTTPStatus
 from urllib.parse import urlsplit
 
 from ansible_collections.cairn.hci.plugins.module_utils.image.qcow2 import Chunks, Qcow2
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import UNFINISHED
+from ansible_collections.cairn.hci.plugins.module_utils.pools.copying import unfinished
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, Volume
 from ansible_collections.cairn.hci.plugins.module_utils.pools.writes import write_all
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
@@ -85,18 +85,7 @@ def writes(volume: Volume, parts: Iterator[tuple[int, bytes]]) -> Iterator[Calla
 
 def copy_disk(pool: Pool, name: str, url: str, chunks: Chunks, notes: dict[str, str]) -> None:
     """Make a volume from a disk of a backup. It gets its name when it is complete."""
-    unfinished = name + UNFINISHED
-    if unfinished in pool.volumes():
-        pool.remove(unfinished)
-    pool.create(unfinished, chunks.size)
-    try:
-        with pool.open(unfinished) as volume:
-            write_all(writes(volume, fetched(url, chunks)))
-            volume.flush()
-            for key, text in notes.items():
-                volume.set_note(key, text)
-    except ResourceError:
-        with suppress(ResourceError):
-            pool.remove(unfinished)
-        raise
-    pool.rename(unfinished, name)
+    with unfinished(pool, name, chunks.size) as new, pool.open(new) as volume:
+        write_all(writes(volume, fetched(url, chunks)))
+        volume.flush()
+        volume.set_notes(notes)

@@ -15,8 +15,8 @@ from contextlib import contextmanager, suppress
 from ansible_collections.cairn.hci.plugins.module_utils.benchmark.storage import unfit_reasons
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import librados
 from ansible_collections.cairn.hci.plugins.module_utils.command import wait
-from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.image import Images
-from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.write import delete_image
+from ansible_collections.cairn.hci.plugins.module_utils.pools.images import Images
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import VolumeBusy
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.apply import apply
@@ -67,14 +67,14 @@ def create_images(pool: str, items: list[Object]) -> None:
 
 def remove_image(storage: Storage, pool: str, name: str) -> None:
     """Delete an image with its snapshots, also one that is still being restored."""
-    pools, path = storage.ceph, f"{pool}/{name}"
+    path = f"{pool}/{name}"
 
     def is_deleted() -> bool:
-        with pools.explained(path), suppress(pools.rbd.ImageBusy):
+        with suppress(VolumeBusy):
             if storage[pool].is_filling(name):
-                pools.rbd.RBD().migration_abort(pools[pool], name)
-            if name in pools.images(pool):
-                delete_image(pools.rbd, pools[pool], name)
+                storage[pool].filling.abandon(name)
+            if storage.exists(path):
+                storage[pool].remove(name)
             return True
         return False
 

@@ -24,7 +24,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.module import argument_s
 from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import BRIDGE, port_name
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import Wanted
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.vm import COMMON, Vms
-from ansible_collections.cairn.hci.plugins.module_utils.pools.parts import Seeds
+from ansible_collections.cairn.hci.plugins.module_utils.pools.seeds import Seeds
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.selftest import ceph, isolated
 from ansible_collections.cairn.hci.plugins.module_utils.selftest.agent import Agent

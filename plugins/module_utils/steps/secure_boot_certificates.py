@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
 from ansible_collections.cairn.hci.plugins.module_utils.module import managing
-from ansible_collections.cairn.hci.plugins.module_utils.pools.parts import SecureBootCertificates
+from ansible_collections.cairn.hci.plugins.module_utils.pools.secure_boot import SecureBootCertificates
 
 OPTIONS = {"name": {"type": "str", "required": True}, "pool": {"type": "str", "default": "vms"}}
 ENTRY = managing(SecureBootCertificates, OPTIONS, CONNECTION)

@@ -14,7 +14,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.operations.steps import 
 from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.vm import Vms
 from ansible_collections.cairn.hci.plugins.module_utils.pools.assignment import Assignments
 from ansible_collections.cairn.hci.plugins.module_utils.pools.images import Images
-from ansible_collections.cairn.hci.plugins.module_utils.pools.parts import Seeds
+from ansible_collections.cairn.hci.plugins.module_utils.pools.seeds import Seeds
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.restore.vms import RestoredVms
 from ansible_collections.cairn.hci.plugins.module_utils.snapshot.clone import VmClones

@@ -9,8 +9,8 @@ Private to the collection.
 from __future__ import annotations
 
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import confirm
-from ansible_collections.cairn.hci.plugins.module_utils.pools.copying import BUSY_SECONDS, filled
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import UNFINISHED, split
+from ansible_collections.cairn.hci.plugins.module_utils.pools.copying import BUSY_SECONDS, filled, unfinished
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import split
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.transfer.definition import (
     DiskMove,
@@ -31,10 +31,9 @@ class Copy(DiskMove):
             if keeps_snapshots(self.storage, self.old, self.new):
                 self.storage[pool].clear_unfinished(name, BUSY_SECONDS)
                 self.check_room(self.used())
-                self.storage[pool].copy_from(image, name + UNFINISHED)
-                self.put_marks(name + UNFINISHED)
-                self.check_still_off()
-                self.storage[pool].rename(name + UNFINISHED, name)
+                with unfinished(self.storage[pool], name, image) as new:
+                    self.put_marks(new)
+                    self.check_still_off()
             else:
                 with (
                     image.pool.qemu_image(image.name) as source,

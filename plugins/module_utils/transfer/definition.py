@@ -210,8 +210,7 @@ class DiskMove:
     def put_marks(self, name: str) -> None:
         """Write the notes of the new volume."""
         with self.storage[split(self.new)[0]].open(name) as image:
-            for key, text in self.marks.items():
-                image.set_note(key, text)
+            image.set_notes(self.marks)
 
     def definition(self) -> str:
         """Return the definition of the VM with the new volume."""

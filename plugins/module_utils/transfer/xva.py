@@ -12,13 +12,13 @@ Private to the collection.
 from __future__ import annotations
 
 from collections.abc import Callable, Generator, Iterator, Mapping
-from contextlib import ExitStack, closing, suppress
+from contextlib import ExitStack, closing
 from functools import partial
 
 from ansible_collections.cairn.hci.plugins.module_utils.image.format import in_sectors
 from ansible_collections.cairn.hci.plugins.module_utils.image.xapi_vm import PoolVm
 from ansible_collections.cairn.hci.plugins.module_utils.image.xva import open_xva
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import UNFINISHED, path_of
+from ansible_collections.cairn.hci.plugins.module_utils.pools.copying import unfinished
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Volume
 from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.pools.writes import write_all
@@ -27,8 +27,6 @@ from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, 
 Block = tuple[str, int, bytes]
 # A pool doesn't say exactly how much data a disk has, so the room here is checked again after this many bytes.
 STRETCH = 1024**3
-# Ceph takes 30 s to forget a client that was killed.
-BUSY_SECONDS = 60
 
 
 def read_blocks(disks: list[Object], xapi: Object | None) -> Generator[Block, None, None]:
@@ -58,40 +56,31 @@ class XvaCopy:
 
     def run(self, xapi: Object | None) -> None:
         """Create the images. If that fails, nothing is left of those that aren't complete."""
-        disks = list(self.disks.values())
-        with ExitStack() as stack, ExitStack() as opened:
-            images = {uuid: self.begin(disk, stack, opened) for uuid, disk in self.disks.items()}
-            with closing(self.blocks(xapi)) as blocks:
-                write_all(self.writes(blocks, images))
-            for image in images.values():
-                image.flush()
+        with ExitStack() as opened, ExitStack() as naming:
+            try:
+                images = {uuid: self.begin(disk, naming, opened) for uuid, disk in self.disks.items()}
+                with closing(self.blocks(xapi)) as blocks:
+                    write_all(self.writes(blocks, images))
+                for image in images.values():
+                    image.flush()
+            except BaseException:
+                opened.close()  # No open image can be removed.
+                raise
             # While they are open, no other run takes them for leftovers. A block device is only renamed when closed.
             if any(image.pool.can.disk_type == "block" for image in images.values()):
                 opened.close()
-            for disk in disks:
-                self.storage[disk["pool"]].rename(disk["name"] + UNFINISHED, disk["name"])
 
     def blocks(self, xapi: Object | None) -> Generator[Block, None, None]:
         """Yield the data of all disks."""
         return read_blocks(list(self.disks.values()), xapi)
 
-    def begin(self, disk: Object, stack: ExitStack, opened: ExitStack) -> Volume:
+    def begin(self, disk: Object, naming: ExitStack, opened: ExitStack) -> Volume:
         """Return a new, open image, in place of what an interrupted run has left."""
         pool = self.storage[disk["pool"]]
-        if pool.clear_unfinished(disk["name"], BUSY_SECONDS):
-            raise ResourceError(f"Image {path_of(disk)} was created by another run meanwhile; run this again.")
-        name = disk["name"] + UNFINISHED
-        pool.create(name, in_sectors(disk["length"]))
-        stack.callback(self.discard, disk["pool"], name)
-        image = opened.enter_context(pool.open(name))
-        for key, value in disk["metadata"].items():
-            image.set_note(key, value)
+        new = naming.enter_context(unfinished(pool, disk["name"], in_sectors(disk["length"])))
+        image = opened.enter_context(pool.open(new))
+        image.set_notes(disk["metadata"])
         return image
-
-    def discard(self, pool: str, name: str) -> None:
-        """Remove an image that still has its temporary name. Otherwise the next run does."""
-        with suppress(ResourceError):
-            self.storage[pool].remove(name)
 
     def writes(self, blocks: Iterator[Block], images: Mapping[str, Volume]) -> Iterator[Callable[[], None]]:
         """Yield each write. Raise ResourceError before a pool gets too full."""

@@ -11,11 +11,11 @@ from __future__ import annotations
 import os
 from collections.abc import Callable, Iterator
 from functools import partial
-from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.image.format import used_parts
 from ansible_collections.cairn.hci.plugins.module_utils.image.source import Source
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Volume
 from ansible_collections.cairn.hci.plugins.module_utils.pools.writes import write_all
 
 # Measured: as fast as blocks of 4 MiB, with 30 MB less memory.
@@ -37,16 +37,16 @@ def data_blocks(handle: int, length: int) -> Iterator[tuple[int, bytes]]:
             at += len(data)
 
 
-def copy_raw(source: Source, image: Any) -> None:
+def copy_raw(source: Source, volume: Volume) -> None:
     """Copy a raw file into an open, empty RBD image."""
 
     def writes() -> Iterator[Callable[[], object]]:
         for offset, data in data_blocks(source.handle, source.length):
             source.remaining()
-            yield partial(image.write, data, offset)
+            yield partial(volume.write, offset, data)
 
     write_all(writes())
-    image.flush()
+    volume.flush()
 
 
 def qemu_target(cluster: Cluster, pool: str, name: str) -> str:

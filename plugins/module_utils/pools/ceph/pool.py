@@ -8,23 +8,30 @@ Private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from contextlib import contextmanager
+import time
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager, suppress
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import read_omap
+from ansible_collections.cairn.hci.plugins.module_utils.image.source import Source
 from ansible_collections.cairn.hci.plugins.module_utils.osd.room import refuse_overfill
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES, CEPH
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.changes import CephChanges
-from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.copy import qemu_target
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.copy import copy_decoded, copy_raw, qemu_target
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.filling import CephFilling
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.header import METADATA
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.listing import describe_all
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.read import Pools, open_image
-from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.trash import CephTrash, move_to_trash
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.trash import (
+    CephTrash,
+    move_to_trash,
+    remove_snapshots,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.volume import CephVolume
-from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.write import Maker, delete_image
-from ansible_collections.cairn.hci.plugins.module_utils.pools.image_options import normalise
-from ansible_collections.cairn.hci.plugins.module_utils.pools.image_plan import plan_new
+from ansible_collections.cairn.hci.plugins.module_utils.pools.image_options import split_snapshot
+from ansible_collections.cairn.hci.plugins.module_utils.pools.image_plan import feature_mask
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ORIGIN, UNFINISHED, check_name
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import (
     Pool,
     PoolSilent,
@@ -33,16 +40,16 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import (
     Volume,
     VolumeBusy,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
 
 
 class CephPool(Pool):
     """One of `pools`, which are connected."""
 
-    def __init__(self, name: str, pools: Pools) -> None:
-        """Its I/O context is opened when it is first needed."""
+    def __init__(self, name: str, pools: Pools, layout: Object | None = None) -> None:
+        """Its I/O context is opened when it is first needed. `layout` has the binding's options for new images."""
         super().__init__(name, CAPABILITIES[CEPH])
-        self.pools = pools
+        self.pools, self.layout = pools, layout or {}
 
     @property
     def ioctx(self) -> Any:
@@ -63,10 +70,24 @@ class CephPool(Pool):
         """Return its images."""
         return self.pools.images(self.name)
 
+    def describe(self, items: list[Object], volumes: Mapping[str, str]) -> dict[str, Object]:
+        """Also describe what an interrupted creation has left, as `unfinished`."""
+        return describe_all(self.pools, items, volumes)
+
+    def describe_origin(self, name: str, snapshot: str) -> Object | None:
+        """Open the snapshot."""
+        return self.pools.snapshot(self.name, name, snapshot)
+
+    def with_layout(self, features: list[str] | None, data_pool: str | None) -> CephPool:
+        """Both are fixed when an image is created."""
+        with self.pools.explained(self.name):
+            mask = self.pools.default_features(self.name) if features is None else feature_mask(features)
+        return CephPool(self.name, self.pools, {"features": mask, "data_pool": data_pool})
+
     def create(self, name: str, size: int) -> None:
-        """Create an image with the pool's default features."""
+        """Create an image; without a layout, with the pool's default features."""
         with self.pools.explained(f"{self.name}/{name}"):
-            self.pools.rbd.RBD().create(self.ioctx, name, size, old_format=False)
+            self.pools.rbd.RBD().create(self.ioctx, name, size, old_format=False, **self.layout)
 
     @contextmanager
     def open(
@@ -74,7 +95,7 @@ class CephPool(Pool):
     ) -> Iterator[CephVolume]:
         """Open an image."""
         with open_image(self.pools, f"{self.name}/{name}", snapshot=snapshot, read_only=read_only) as image:
-            yield CephVolume(self, name, self.pools, image, running=domain is not None)
+            yield CephVolume(self, name, image, running=domain is not None, read_only=read_only)
 
     def rename(self, name: str, to: str) -> None:
         """Rename an image."""
@@ -82,9 +103,12 @@ class CephPool(Pool):
             self.pools.rbd.RBD().rename(self.ioctx, name, to)
 
     def remove(self, name: str) -> None:
-        """Delete an image."""
+        """Delete an image, also one that never got its header."""
+        rbd = self.pools.rbd
         with self.pools.explained(f"{self.name}/{name}"):
-            delete_image(self.pools.rbd, self.ioctx, name)
+            with suppress(rbd.ImageNotFound), rbd.Image(self.ioctx, name) as image:
+                remove_snapshots(image)
+            rbd.RBD().remove(self.ioctx, name)
 
     @contextmanager
     def qemu_image(self, name: str, snapshot: str | None = None) -> Iterator[QemuImage]:
@@ -94,14 +118,19 @@ class CephPool(Pool):
 
     def notes(self, name: str, identity: str, prefix: str) -> dict[str, str]:
         """Read the header, in one operation."""
-        values = read_omap(self.ioctx, f"rbd_header.{identity}", METADATA + prefix)
+        with self.pools.explained(f"{self.name}/{name}"):
+            values = read_omap(self.ioctx, f"rbd_header.{identity}", METADATA + prefix)
         return {key.removeprefix(METADATA): value.decode() for key, value in values.items()}
 
     def trash(self, name: str) -> None:
         """Move an image to RBD's trash."""
+        self.trash_for(name, 0)
+
+    def trash_for(self, name: str, seconds: int) -> None:
+        """Ceph itself refuses."""
         with self.pools.explained(f"{self.name}/{name}"):
             try:
-                move_to_trash(self.pools, self.name, name)
+                move_to_trash(self.pools, self.name, name, seconds)
             except self.pools.rbd.ImageHasSnapshots as error:
                 raise VolumeBusy(f"Image {self.name}/{name}: {error}") from error
 
@@ -112,13 +141,29 @@ class CephPool(Pool):
 
     def clone(self, name: str, origin: str, size: int) -> None:
         """Protect the snapshot, and clone it."""
+        check_name(self.name, name)
         path, _at, snapshot = origin.partition("@")
         with open_image(self.pools, path) as parent:
             if not parent.is_protected_snap(snapshot):
                 parent.protect_snap(snapshot)
-        image = normalise({"pool": self.name, "name": name, "clone_of": origin}) | {"size": size}
+        self.with_layout(None, None).link(name, origin)
+        with self.open(name) as volume:
+            volume.grow(size)
+            volume.set_note(ORIGIN, origin)
+
+    def link(self, name: str, origin: str) -> None:
+        """Clone a protected snapshot."""
+        pool, parent, snapshot = split_snapshot(origin, self.name)
         with self.pools.explained(f"{self.name}/{name}"):
-            Maker(self.pools).create(image, plan_new(f"Image {self.name}/{name}", image, None), None)
+            self.pools.rbd.RBD().clone(self.pools[pool], parent, snapshot, self.ioctx, name, **self.layout)
+
+    def load(self, name: str, source: Source) -> None:
+        """A raw file needs no driver of QEMU for Ceph."""
+        if source.format == "raw":
+            with self.open(name) as volume:
+                copy_raw(source, volume)
+        else:
+            copy_decoded(source, qemu_target(self.pools.cluster, self.name, name))
 
     def copy_from(self, source: Volume, name: str) -> None:
         """Make a deep copy of an image."""
@@ -129,10 +174,24 @@ class CephPool(Pool):
             source.image.deep_copy(self.ioctx, name)
 
     def clear_unfinished(self, name: str, seconds: int) -> bool:
-        """Also removes an image that never got its header."""
-        item = {"pool": self.name, "name": name}
-        with self.pools.explained(f"{self.name}/{name}"):
-            return Maker(self.pools).finished_elsewhere(item, {"unfinished": "import"}, seconds)
+        """Ceph takes an import whose process died less than 30 s ago for one that is under way."""
+        rbd, path, deadline = self.pools.rbd, f"{self.name}/{name}", time.monotonic() + seconds
+        while name not in self.volumes():
+            with self.pools.explained(path):
+                try:
+                    rbd.RBD().remove(self.ioctx, name + UNFINISHED)
+                except rbd.ImageNotFound:
+                    return name in self.volumes()
+                except rbd.ImageBusy as error:
+                    if time.monotonic() > deadline:
+                        raise ResourceError(
+                            f"Image {path} is still being imported by another client after {seconds} s: see "
+                            f"'rbd status {path}{UNFINISHED}'."
+                        ) from error
+                    time.sleep(1)
+                else:
+                    return False
+        return True
 
     def is_filling(self, name: str) -> bool:
         """Read the header: to open such an image, its source must answer."""

@@ -50,6 +50,7 @@ class Pools:
         self._open: dict[str, Any] = {}
         self._stack = ExitStack()
         self._waited = -math.inf
+        self._features: dict[str, int | None] = {}
 
     def close(self) -> None:
         """Close all pools."""
@@ -90,6 +91,14 @@ class Pools:
         with self.explained(pool):
             return {entry["name"]: entry["id"] for entry in self.rbd.RBD().list2(self[pool])}
 
+    def default_features(self, pool: str) -> int | None:
+        """Return the features of a pool's new images, read once; if None, librbd asks the OSDs for every image."""
+        if pool not in self._features:
+            found = {option["name"]: option["value"] for option in self.rbd.RBD().config_list(self[pool])}
+            text = found.get("rbd_default_features", "")
+            self._features[pool] = int(text) if text.isdecimal() else None
+        return self._features[pool]
+
     def homes(self) -> Iterator[tuple[str, dict[str, str]]]:
         """Yield the pools of RBD images that this client may read, with the ID of each image by name."""
         for pool in sorted(name for name in self.names if not name.startswith(SERVED)):
@@ -103,8 +112,6 @@ class Pools:
 
     def snapshot(self, pool: str, name: str, snapshot: str) -> Object | None:
         """Return size in bytes and protection of a snapshot; None if it does not exist."""
-        if pool not in self.names:
-            return None
         try:
             with read_only_image(self.rbd, self[pool], name, snapshot=snapshot) as image:
                 return {"size": image.size(), "protected": image.is_protected_snap(snapshot)}

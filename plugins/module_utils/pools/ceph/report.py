@@ -8,6 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Callable, Iterator
 from typing import Any
@@ -30,8 +31,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.header import
     number_in,
     read_header,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.seed import recorded_addresses
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HARDWARE, HELD
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ADDRESSES, HARDWARE, HELD
 from ansible_collections.cairn.hci.plugins.module_utils.resource import MissingLibrary, Object, ResourceError
 
 NOTHING: Object = dict.fromkeys(
@@ -96,8 +96,8 @@ def managed_objects(cluster: Cluster) -> Object:
 
 def seed_addresses(images: dict[str, Header]) -> dict[str, dict[str, str]]:
     """Return the addresses in each seed that has any, also in one that is being renamed."""
-    seeds = {path.removesuffix(HELD): header for path, header in images.items()}
-    return {path: found for path in seeds if path.endswith(".seed") and (found := recorded_addresses(seeds[path]))}
+    seeds = {path.removesuffix(HELD): header.get(METADATA + ADDRESSES, b"{}") for path, header in images.items()}
+    return {path: found for path in seeds if path.endswith(".seed") and (found := json.loads(seeds[path]))}
 
 
 def image_headers(cluster: Cluster) -> dict[str, Header]:

@@ -8,25 +8,29 @@ Private to the collection.
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from contextlib import suppress
 from functools import partial
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.changes import has_map
 from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.lock import owner_answers
-from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.read import Pools, clones_of, watchers
-from ansible_collections.cairn.hci.plugins.module_utils.pools.image_plan import describe_watcher
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, Volume
+from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.read import clones_of, watchers
+from ansible_collections.cairn.hci.plugins.module_utils.pools.image_plan import describe_watcher, feature_mask
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Volume
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+
+if TYPE_CHECKING:
+    from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.pool import CephPool
 
 
 class CephVolume(Volume):
     """An open image. Its notes are its metadata."""
 
-    def __init__(self, pool: Pool, name: str, pools: Pools, image: Any, *, running: bool = False) -> None:
+    def __init__(self, pool: CephPool, name: str, image: Any, *, running: bool, read_only: bool) -> None:
         """`image` is the binding's. `running`: a VM runs on it."""
         super().__init__(pool, name)
-        self.pools, self.image, self.running = pools, image, running
+        self.pools, self.image, self.running, self.read_only = pool.pools, image, running, read_only
 
     def size(self) -> int:
         """Return its size."""
@@ -76,6 +80,10 @@ class CephVolume(Volume):
         """Describe its watchers."""
         with self.pools.explained(self.path):
             return [describe_watcher(watcher) for watcher in watchers(self.image)]
+
+    def is_used_by_others(self) -> bool:
+        """Whoever opens it for writing is one of its watchers."""
+        return len(self.users()) > (0 if self.read_only else 1)
 
     def notes(self) -> dict[str, str]:
         """Return its metadata."""
@@ -154,6 +162,21 @@ class CephVolume(Volume):
         """Return the clones of a snapshot, also those in the trash."""
         with self.pools.explained(self.path):
             return clones_of(self.image, [snapshot])[snapshot]
+
+    def protect(self, snapshot: str, *, on: bool = True) -> None:
+        """Protect or unprotect a snapshot."""
+        with self.pools.explained(self.path):
+            (self.image.protect_snap if on else self.image.unprotect_snap)(snapshot)
+
+    def flatten(self) -> None:
+        """Flatten it."""
+        with self.pools.explained(self.path):
+            self.image.flatten()
+
+    def set_features(self, names: Collection[str], *, on: bool) -> None:
+        """Change its features."""
+        with self.pools.explained(self.path):
+            self.image.update_features(feature_mask(sorted(names)), on)
 
 
 def go_back(rbd: Any, image: Any, snapshot: str) -> None:

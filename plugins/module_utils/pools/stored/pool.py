@@ -241,6 +241,10 @@ class StoredVolume(Volume):
         """Describe a VM of this node that writes to it."""
         return self.pool.users(self.name)
 
+    def is_used_by_others(self) -> bool:
+        """Whether a node may write its copy back."""
+        return bool(self.entry().holders)
+
     def notes(self) -> dict[str, str]:
         """Return all notes."""
         return self.entry().notes

@@ -11,7 +11,7 @@ from ansible_collections.cairn.hci.plugins.filter.vms import vm_steps
 from ansible_collections.cairn.hci.plugins.module_utils.health.codes import problem
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import on_behalf_of
 from ansible_collections.cairn.hci.plugins.module_utils.operations.stamps import Wish
-from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.image import Images
+from ansible_collections.cairn.hci.plugins.module_utils.pools.images import Images
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning import preflight
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import steps
 

@@ -67,7 +67,6 @@ class Node:
         ceph.cluster = SimpleNamespace(pool_names=list, rados=SimpleNamespace(**nothing), **nothing)
         monkeypatch.setattr(storage, "Cluster", lambda _options: SimpleNamespace(open=lambda: ceph.cluster))
         monkeypatch.setattr(storage, "Pools", lambda _cluster: ceph)
-        monkeypatch.setattr(images.image.Images, "open", lambda images: setattr(images, "pools", ceph))
         monkeypatch.setattr(read, "Pools", lambda _cluster: ceph)
         monkeypatch.setattr(find.VmFinder, "_homes", lambda _finder: (self.homes, set()))
         monkeypatch.setattr(find.VmFinder, "_domains", lambda *_nodes: {})
@@ -335,3 +334,9 @@ def test_a_domain_on_a_silent_share_does_not_hang_the_others(monkeypatch):
     domains.add_sizes(SimpleNamespace(domainListGetStats=stats), running, wanted)
     back.set()
     assert (far.get("size"), near["size"], len(warnings)) == (None, 7, 1)
+
+
+def test_a_volume_that_is_being_rolled_back_is_not_reported_as_missing(node):
+    node.storage["nas"].create("web1.disk0.cairn-rollback", MIB)
+    with closing(images.Images(dict(OPTIONS))) as listing, pytest.raises(ResourceError, match="is being rolled back"):
+        listing.read([{"pool": "nas", "name": "web1.disk0"}])

@@ -6,7 +6,7 @@ import struct
 import uuid
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.secure_boot import (
+from ansible_collections.cairn.hci.plugins.module_utils.pools.secure_boot import (
     SecureBootCertificates,
     library,
     with_certificates,

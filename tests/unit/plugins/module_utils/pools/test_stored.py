@@ -14,13 +14,12 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils import etcd
 from ansible_collections.cairn.hci.plugins.module_utils.agent.stored import Keeper
 from ansible_collections.cairn.hci.plugins.module_utils.agent.volumes import hook
-from ansible_collections.cairn.hci.plugins.module_utils.pools import parts
+from ansible_collections.cairn.hci.plugins.module_utils.pools import secure_boot, seeds
 from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import STORED
-from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph import secure_boot
 from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import group
-from ansible_collections.cairn.hci.plugins.module_utils.pools.parts import SecureBootCertificates
 from ansible_collections.cairn.hci.plugins.module_utils.pools.places import place_of
 from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, PoolSilent, VolumeBusy
+from ansible_collections.cairn.hci.plugins.module_utils.pools.secure_boot import SecureBootCertificates
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored import copies, table
 from ansible_collections.cairn.hci.plugins.module_utils.pools.stored.pool import StoredPool
 from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, converge
@@ -44,7 +43,7 @@ class Site:
         self.pool, self.writes = StoredPool("vms"), 0
         (folder / "etcd.json").write_text(json.dumps({"fsid": "", "home": "vms", "members": {}}))
         monkeypatch.setattr(etcd, "SETTINGS", folder / "etcd.json")
-        for module in (table, parts):
+        for module in (table, seeds):
             monkeypatch.setattr(module, "open_store", self.open_store)
         monkeypatch.setattr(group, "LOCKS", folder / "locks")
         self.at("a")

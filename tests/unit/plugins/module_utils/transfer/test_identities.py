@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.operations import identities
 from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import Move, Stage
-from ansible_collections.cairn.hci.plugins.module_utils.pools import parts
+from ansible_collections.cairn.hci.plugins.module_utils.pools import seeds
 from ansible_collections.cairn.hci.plugins.module_utils.pools.directory.pool import DirectoryPool
 from ansible_collections.cairn.hci.plugins.module_utils.relocation.ticket import DETAILS, from_ticket, to_ticket
 from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephStore
@@ -27,7 +27,7 @@ class Life(Node):
     def __init__(self, monkeypatch, folder):
         super().__init__(monkeypatch, folder)
         self.store, self.pool = self.storage.store("vms"), self.storage["nas"]
-        for module in (trash, parts):
+        for module in (trash, seeds):
             monkeypatch.setattr(module, "open_store", lambda: nullcontext(self.store))
 
     def set(self, state, name="web1"):
@@ -134,10 +134,11 @@ def test_a_seed_gets_the_instance_with_which_its_vm_has_come_back(life):
     assert (life.set("absent"), life.set("present")) == (None, X)
     item = {"name": "web1.seed", "pool": "vms", "file": None, "state": "present", "meta_data": {}, "files": {}}
     item |= {"user_data": {}, "network_config": None}
-    seeds = parts.Seeds(item | {"conf": "", "client": "", "timeout": 1})
-    seeds.read([item])
-    seeds.normalise(item, None)
-    assert b"first-name" in seeds.content["vms/web1.seed"]["meta-data"]
+    made = seeds.Seeds(item | {"conf": "", "client": "", "timeout": 1})
+    made.open()
+    made.read([item])
+    made.normalise(item, None)
+    assert b"first-name" in made.content["vms/web1.seed"]["meta-data"]
 
 
 @pytest.mark.parametrize("shown", [{"identity": X}, {"identity": "x,requested"}, {}])

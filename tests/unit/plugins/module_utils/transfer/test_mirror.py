@@ -52,7 +52,8 @@ def start(disk: ET.Element, old: str, new: str, room: tuple[int, int], holes: bo
         size=lambda: size,
         extents=lambda: [(0, size if old == "san" else GIB)],
     )
-    pool = SimpleNamespace(name="new", status=lambda: Status(free, free), acquire=str, open=nullcontext)
+    pool = SimpleNamespace(name="new", status=lambda: Status(free, free), acquire=str)
+    pool.open = lambda _name: nullcontext(SimpleNamespace(set_notes=dict))
     pool.refuse_overfill = lambda *given: Pool.refuse_overfill(pool, *given)
     storage = type("Storage", (dict,), {"can": cans.get, "volume": lambda *_path, **_how: nullcontext(volume)})(
         new=pool

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Cloud-init seeds in RBD images or files, as a resource.
+"""Cloud-init seeds in volumes or files, as a resource.
 
 Private to the collection.
 """
@@ -10,42 +10,38 @@ from __future__ import annotations
 
 import json
 import os
-from collections.abc import Iterable
-from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from collections.abc import Collection, Iterable
+from contextlib import nullcontext, suppress
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
 from ansible_collections.cairn.hci.plugins.module_utils.config_file import write_atomically
 from ansible_collections.cairn.hci.plugins.module_utils.image import iso
+from ansible_collections.cairn.hci.plugins.module_utils.operations import identities
 from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import PartOfVms
-from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.header import METADATA, Header, read_header
-from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.read import Pools
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ADDRESSES, INSTANCE
+from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import STORED
+from ansible_collections.cairn.hci.plugins.module_utils.pools.names import ADDRESSES, INSTANCE, path_of, split
+from ansible_collections.cairn.hci.plugins.module_utils.pools.parallel import each
+from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import VolumeMissing
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import StorageResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, given
+from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
 from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
 
+# Begins the keys of all notes of a seed.
+NOTES = "cairn."
 DIGEST = "cairn.sha256"
 DOCUMENTS = ("user_data", "meta_data", "network_config", "files")
 MODE = "0600"
-THREADS = 16
 
 
-def recorded_addresses(header: Header) -> dict[str, str]:
-    """Return the addresses that are recorded in the header of a seed."""
-    return dict(json.loads(header.get(METADATA + ADDRESSES, b"{}")))
-
-
-class Seeds(PartOfVms):
-    """Seeds; the cluster is needed only if one of them is an RBD image."""
+class Seeds(PartOfVms, StorageResource):
+    """Seeds; the cluster is needed only if one of them is in a pool."""
 
     plural = "seeds"
 
     def __init__(self, params: Object) -> None:
         """Keep the parameters."""
         super().__init__(params)
-        self.cluster = Cluster(params)
-        self.pools: Pools | None = None
         self.content: dict[str, dict[str, bytes]] = {}
         self.instances: dict[str, str] = {}
 
@@ -54,16 +50,12 @@ class Seeds(PartOfVms):
         return [self.params] if self.params.get("seeds") is None else self.params["seeds"]
 
     def open(self) -> None:
-        """Connect if any seed is an RBD image."""
+        """Connect if any seed is in a pool."""
         if any(item.get("pool") for item in self.items()):
-            self.cluster.open()
-            self.pools = Pools(self.cluster)
+            self.storage.open_pools()
 
     def close(self) -> None:
         """Disconnect, and clear the documents: Ansible returns the options, and they may hold password hashes."""
-        if self.pools is not None:
-            self.pools.close()
-        self.cluster.close()
         for item in self.items():
             item |= {name: "hidden" for name in DOCUMENTS if item.get(name)}
         super().close()
@@ -76,31 +68,40 @@ class Seeds(PartOfVms):
 
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the seeds with the digests of their content."""
-        found = {}
-        pools = {item["pool"] for item in self.items() if item.get("pool")}
-        numbers = {} if self.pools is None else {pool: self.pools.images(pool) for pool in pools & self.pools.names}
+        pooled = {path_of(item): item for item in wanted or [] if item.get("pool") and not item.get("file")}
+        found = {path: self.describe(pooled[path], notes) for path, notes in self.read_notes(pooled).items()}
         for item in wanted or []:
-            entry = self.read_file(item) if item.get("file") else self.read_image(item, numbers.get(item["pool"], {}))
-            if entry is not None:
+            if item.get("file") and (entry := self.read_file(item)):
                 found[self.identity(item)] = entry
         self.hide(found.values())
+        self.recall_instances([item for item in pooled.values() if item["state"] != "absent"])
         return found
 
     def hide(self, seeds: Iterable[Object]) -> None:
         """Mask the digests in Ansible's output: a password in the documents could be guessed from them."""
         self.hidden |= {seed["sha256"] for seed in seeds if seed.get("sha256")}
 
-    def read_image(self, item: Object, numbers: dict[str, str]) -> Object | None:
-        """Read the seed in an RBD image; it has no digest while it is being written."""
-        if self.pools is None or item["name"] not in numbers:
-            return None
-        with self.pools.explained(self.identity(item)):
-            header = read_header(self.pools[item["pool"]], numbers[item["name"]]) or {}
-        value = header.get(METADATA + DIGEST, b"").decode()
-        if METADATA + INSTANCE in header:
-            self.instances[self.identity(item)] = header[METADATA + INSTANCE].decode()
-        addresses = None if item.get("addresses") is None else recorded_addresses(header)
-        return given(name=item["name"], pool=item["pool"], sha256=value, addresses=addresses)
+    def read_notes(self, paths: Collection[str]) -> dict[str, dict[str, str]]:
+        """Return the notes of the seeds that exist, by path."""
+        listed: dict[str, dict[str, str]] = {}
+        for path, identity in self.storage.listed_parts(paths).items():
+            listed.setdefault(split(path)[0], {})[split(path)[1]] = identity
+        notes = {pool: self.storage[pool].notes_of(volumes, NOTES) for pool, volumes in listed.items()}
+        return {f"{pool}/{name}": own for pool in notes for name, own in notes[pool].items()}
+
+    def describe(self, item: Object, notes: dict[str, str]) -> Object:
+        """Describe a seed in a pool; it has no digest while it is being written."""
+        if INSTANCE in notes:
+            self.instances[path_of(item)] = notes[INSTANCE]
+        addresses = None if item.get("addresses") is None else json.loads(notes.get(ADDRESSES, "{}"))
+        return given(name=item["name"], pool=item["pool"], sha256=notes.get(DIGEST, ""), addresses=addresses)
+
+    def recall_instances(self, items: list[Object]) -> None:
+        """A renamed VM that has come back, such as from a backup, has its instance in its record."""
+        vms = {path_of(item): item["name"].removesuffix(".seed") for item in items}
+        with open_store() if vms else nullcontext() as store:
+            known = identities.known(store, set(vms.values())) if store else {}
+        self.instances |= {path: known[vm]["instance"] for path, vm in vms.items() if "instance" in known.get(vm, {})}
 
     def read_file(self, item: Object) -> Object | None:
         """Read the seed in a file."""
@@ -137,10 +138,13 @@ class Seeds(PartOfVms):
     # -- acting
 
     def apply_all(self, work: list[tuple[Object | None, Object, list[Change]]]) -> None:
-        """Apply in threads, because most of the time is spent waiting for Ceph."""
-        with ThreadPoolExecutor(THREADS) as threads:
-            for _done in threads.map(lambda one: self.apply(*one), work):
-                pass
+        """Apply in threads, because most of the time is spent waiting.
+
+        In the store, one after the other: each write would make those of other threads begin again.
+        """
+        in_store = any(self.storage.can(wanted.get("pool", "")) is STORED for _current, wanted, _changes in work)
+        with open_store() if in_store else nullcontext():
+            each(lambda one: self.apply(*one), work, in_threads=not in_store)
 
     def apply(self, current: Object | None, wanted: Object, changes: list[Change]) -> None:
         """Write or remove one seed."""
@@ -148,9 +152,10 @@ class Seeds(PartOfVms):
         if wanted.get("file"):
             self.remove_file(wanted["file"]) if removes else self.write_file(wanted["file"], self.bytes_of(wanted))
         elif removes:
-            self.remove_image(wanted)
+            with suppress(VolumeMissing):
+                self.storage.pool_for_parts(path_of(wanted)).trash(wanted["name"])
         else:
-            self.write_image(wanted, self.bytes_of(wanted))
+            self.write_volume(wanted, self.bytes_of(wanted), is_new=current is None)
 
     def bytes_of(self, wanted: Object) -> bytes:
         """Return the file system of a seed."""
@@ -167,33 +172,21 @@ class Seeds(PartOfVms):
         """Remove a file."""
         Path(name).unlink(missing_ok=True)
 
-    def connected(self) -> Pools:
-        """Return the pools of the cluster."""
-        if self.pools is None:
-            raise ResourceError("There is no connection to a Ceph cluster.")
-        return self.pools
-
-    def write_image(self, wanted: Object, data: bytes) -> None:
-        """Write in place, because a running guest may have the image open; the digest is set last."""
-        pools = self.connected()
-        pool, name = pools[wanted["pool"]], wanted["name"]
-        size = -(-len(data) // MIB) * MIB
-        with pools.explained(f"{wanted['pool']}/{name}"):
-            with suppress(pools.rbd.ImageExists):
-                pools.rbd.RBD().create(pool, name, size, old_format=False)
-            with pools.rbd.Image(pool, name) as image:
-                with suppress(KeyError):
-                    image.metadata_remove(DIGEST)
-                if "addresses" in wanted:
-                    image.metadata_set(ADDRESSES, json.dumps(wanted["addresses"]))
-                if image.size() < size:
-                    image.resize(size)
-                image.write(data, 0)
-                image.flush()
-                image.metadata_set(DIGEST, wanted["sha256"])
-
-    def remove_image(self, wanted: Object) -> None:
-        """Move an image to the trash."""
-        pools = self.connected()
-        with pools.explained(f"{wanted['pool']}/{wanted['name']}"), suppress(pools.rbd.ImageNotFound):
-            pools.rbd.RBD().trash_move(pools[wanted["pool"]], wanted["name"], 0)
+    def write_volume(self, wanted: Object, data: bytes, *, is_new: bool) -> None:
+        """Write in place, because a running guest may have the volume open; the digest is set last."""
+        pool, name, size = self.storage.pool_for_parts(path_of(wanted)), wanted["name"], -(-len(data) // MIB) * MIB
+        try:
+            if is_new:
+                pool.create(name, size)
+        except ResourceError:
+            # Another node may have been quicker.
+            if name not in pool.volumes():
+                raise
+        with pool.open(name) as volume:
+            volume.remove_note(DIGEST)
+            if "addresses" in wanted:
+                volume.set_note(ADDRESSES, json.dumps(wanted["addresses"]))
+            volume.grow(size)
+            volume.write(0, data if is_new else data.ljust(volume.size(), b"\0"))
+            volume.flush()
+            volume.set_note(DIGEST, wanted["sha256"])

@@ -15,9 +15,8 @@ import tempfile
 from collections.abc import Iterator
 from types import ModuleType
 
-from ansible_collections.cairn.hci.plugins.module_utils.basics import read_only_image
-from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.read import RbdResource
 from ansible_collections.cairn.hci.plugins.module_utils.pools.names import path_of
+from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import StorageResource
 from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError, import_library
 
 # The variables, each with the library's names of the certificates that it needs: for updates, Windows, and others.
@@ -91,7 +90,7 @@ def with_certificates(data: bytes, where: str) -> bytes | None:
     return data[: store.start] + area.ljust(store.end - store.start, b"\xff") + data[store.end :]
 
 
-class SecureBootCertificates(RbdResource):
+class SecureBootCertificates(StorageResource):
     """The images with the variables of VMs."""
 
     plural = "images"
@@ -101,28 +100,24 @@ class SecureBootCertificates(RbdResource):
         super().__init__(params)
         self.contents: dict[str, tuple[bytes, bytes | None]] = {}
 
+    def open(self) -> None:
+        """Connect."""
+        self.storage.open_pools()
+
     def identity(self, item: Object) -> str:
         """`pool/name`."""
         return path_of(item)
 
     def read(self, wanted: list[Object] | None) -> dict[str, Object]:
         """Return the images that exist."""
-        there = {pool: self.pools.images(pool) for pool in {item["pool"] for item in wanted or []} & self.pools.names}
-        return {path_of(item): self.look(item) for item in wanted or [] if item["name"] in there.get(item["pool"], {})}
+        items = {path_of(item): item for item in wanted or []}
+        return {path: self.look(items[path]) for path in self.storage.listed_parts(items)}
 
     def look(self, item: Object) -> Object:
-        """Return the year of an image's newest certificates, and whether a VM has it open."""
+        """Return the year of an image's newest certificates, and whether a VM has it. Keep what they would become."""
         path = path_of(item)
-        with (
-            self.pools.explained(path),
-            read_only_image(self.pools.rbd, self.pools[item["pool"]], item["name"]) as image,
-        ):
-            data, used = image.read(0, min(image.size(), LARGEST)), any(image.watchers_list())
-        return self.describe(item, data, used=used)
-
-    def describe(self, item: Object, data: bytes, *, used: bool) -> Object:
-        """Describe variables, and keep what they would become."""
-        path = path_of(item)
+        with self.storage.volume(path, read_only=True) as volume:
+            data, used = volume.read(0, min(volume.size(), LARGEST)), volume.is_used_by_others()
         after = with_certificates(data, f"Image {path}")
         self.contents[path] = data, after
         year = None if after is None else 2023 if after == data else 2011
@@ -151,10 +146,9 @@ class SecureBootCertificates(RbdResource):
 
     def write(self, item: Object, before: bytes, after: bytes) -> bool:
         """Replace the variables, entirely or not at all. Return False if they have changed or are in use."""
-        pools = self.pools
-        with pools.explained(path_of(item)), pools.rbd.Image(pools[item["pool"]], item["name"]) as image:
-            if image.read(0, len(before)) != before or len(list(image.watchers_list())) > 1:
+        with self.storage.volume(path_of(item)) as volume:
+            if volume.read(0, len(before)) != before or volume.is_used_by_others():
                 return False
-            image.write(after, 0)
-            image.flush()
+            volume.write(0, after)
+            volume.flush()
         return True
