@@ -36,8 +36,7 @@ PARTS = {
     "snapshot/still": "snapshot/take",
     **dict.fromkeys(("libvirt/arrival", "libvirt/release"), "migrate/transfer"),
     **dict.fromkeys(("libvirt/power", "libvirt/running", "pacemaker/vm"), "libvirt/domain"),
-    **dict.fromkeys(("rbd/trash", "rbd/write"), "rbd/image"),
-    **dict.fromkeys(("transfer/copy", "transfer/definition", "transfer/mirror"), "transfer/move"),
+    **dict.fromkeys(("pools/copying", "transfer/definition", "transfer/mirror"), "transfer/move"),
 }
 # The files that call them without any claim, each with the reason.
 UNCLAIMED = {
@@ -52,8 +51,9 @@ UNCLAIMED = {
     ),
 }
 # The folders whose resources concern VMs, and the resources among them that need no claim.
-ABOUT_VMS = ("backup", "libvirt", "mirror", "pacemaker", "rbd", "restore", "snapshot", "transfer", "trash")
+ABOUT_VMS = ("backup", "libvirt", "mirror", "pacemaker", "pools", "restore", "snapshot", "transfer", "trash")
 NO_CLAIM = {
+    "Assignments": "one write, which the pool refuses if the VM has volumes",
     "Migrations": "it only asks for them, and the service claims each VM",
     "SecureBootCertificates": "one write, which it refuses if anybody has the image open",
     **dict.fromkeys(("CephMirrors", "CibElements", "ClusterNodes", "LibvirtSecret", "TlsCertificate"), "not of a VM"),
