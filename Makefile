@@ -240,7 +240,7 @@ test-api: venv ## send thousands of generated requests to the manager's API
 newest: export PATH := $(CURDIR)/$(NEWEST)/bin:$(PATH)
 newest: $(NEWEST)/.stamp $(TOOLS) ## run the unit tests of the controller's code, modules and roles with the newest ansible-core
 	$(UNIT_TESTS) $(PINNED_PLAYS:%=--ignore=%) --ignore=tests/unit/plugins/module_utils tests/unit/plugins tests/unit/playbooks \
-	  tests/unit/plugins/module_utils/test_resource.py tests/unit/roles/test_alone.py
+	  tests/unit/plugins/module_utils/base/test_resource.py tests/unit/roles/test_alone.py
 
 sanity-newest: export PATH := $(CURDIR)/$(NEWEST)/bin:$(PATH)
 sanity-newest: $(NEWEST)/.stamp sanity ## run ansible-test sanity of the newest ansible-core

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from _bench import Bench
-from ansible_collections.cairn.hci.plugins.module_utils.balance.pairs import (
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.balance.pairs import (
     Pair,
     PairedGroup,
     PairImbalance,
@@ -21,8 +21,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.balance.pairs import (
     Spaces,
     balancing_pairs,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.capacity.failover import Failover
-from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import NodeSize, VmGroup
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.capacity.failover import Failover
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.capacity.model import NodeSize, VmGroup
 
 # Nodes, VMs and the number of clusters of each kind.
 COMPARED = ((3, 30, 3), (4, 60, 3), (8, 160, 1))

@@ -19,7 +19,7 @@ from typing import Any
 from _bench import ROOT
 
 from tests.unit.last_release import RELEASES, chosen_release
-from tests.unit.plugins.module_utils.backup.nights import new_repository
+from tests.unit.plugins.module_utils.verbs.backup.nights import new_repository
 
 
 class Handler(BaseHTTPRequestHandler):

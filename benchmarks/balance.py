@@ -17,9 +17,9 @@ from pathlib import Path
 
 import _pairs
 from _bench import Bench
-from ansible_collections.cairn.hci.plugins.module_utils.balance.imbalance import Imbalance
-from ansible_collections.cairn.hci.plugins.module_utils.balance.planner import TOLERANCE, balancing_moves
-from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import ApartLabel, NodeSize, VmGroup
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.balance.imbalance import Imbalance
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.balance.planner import TOLERANCE, balancing_moves
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.capacity.model import ApartLabel, NodeSize, VmGroup
 
 # Nodes, VMs and the number of clusters of each kind. hbal needs hours for the large ones.
 COMPARED = ((3, 30, 5), (5, 100, 3), (16, 320, 1))

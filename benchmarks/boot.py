@@ -10,7 +10,7 @@ import time
 from pathlib import Path
 
 from _bench import Bench
-from ansible_collections.cairn.hci.plugins.module_utils.image import iso
+from ansible_collections.cairn.hci.plugins.module_utils.engines.image import iso
 from guest_image import ensure as debian_image
 from host import require
 from tiny_image import ensure as tiny_image

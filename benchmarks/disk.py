@@ -13,9 +13,9 @@ from __future__ import annotations
 import os
 
 from _bench import Bench, script
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import VERSIONS
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import Capabilities, Normaliser
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import domain_xml
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.hardware import VERSIONS
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.options import Capabilities, Normaliser
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.to_xml import domain_xml
 
 RUNS = int(os.environ.get("RUNS", "7"))
 

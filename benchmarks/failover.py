@@ -74,7 +74,7 @@ WITH_DEFAULTS = ", with the defaults"
 # beyond the 10 s of the next fault.
 SETTLE = """
 import time
-from ansible_collections.cairn.hci.plugins.module_utils.agent.membership import load
+from ansible_collections.cairn.hci.plugins.module_utils.programs.agent.membership import load
 time.sleep(max(load().since + 10 - time.monotonic(), 0))
 """
 # Log messages on a surviving node (from corosync's totemsrp.c and pacemaker-fenced).

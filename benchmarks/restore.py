@@ -24,8 +24,8 @@ from typing import BinaryIO
 
 from _bench import Bench
 from _store import Store, answer, program, versions
-from ansible_collections.cairn.hci.plugins.module_utils.image.qcow2 import CLUSTER, Chunks, Qcow2
-from ansible_collections.cairn.hci.plugins.module_utils.pools.chunks import CHUNK, chunk_path
+from ansible_collections.cairn.hci.plugins.module_utils.engines.image.qcow2 import CLUSTER, Chunks, Qcow2
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.chunks import CHUNK, chunk_path
 
 CHUNKS, DELAYS = 64, (50, 500)
 # Release 1.0.0 reads at a steady pace, so these clusters are enough.

@@ -15,10 +15,10 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 from _bench import Bench
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import merge
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_vms import vm_elements
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.cib import merge
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.cib_vms import vm_elements
 
-from tests.unit.plugins.module_utils.pacemaker.simulator import Cluster, planned, tool
+from tests.unit.plugins.module_utils.cluster.pacemaker.simulator import Cluster, planned, tool
 
 SIZES = os.environ.get("SIZES", "3x30 16x300 32x300 100x300 100x1000")
 # Nodes times VMs; beyond that, each further decision takes minutes.

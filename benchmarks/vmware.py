@@ -18,13 +18,13 @@ from pathlib import Path
 from typing import Any
 
 from _bench import ROOT, Bench
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
-from ansible_collections.cairn.hci.plugins.module_utils.image.qcow2 import CLUSTER, Chunks, Qcow2
-from ansible_collections.cairn.hci.plugins.module_utils.image.serve import READY, SETTINGS
-from ansible_collections.cairn.hci.plugins.module_utils.transfer.arrival import START
-from ansible_collections.cairn.hci.plugins.module_utils.vsphere import serve
-from ansible_collections.cairn.hci.plugins.module_utils.vsphere.datastore import Datastores
-from ansible_collections.cairn.hci.plugins.module_utils.vsphere.vms import look_up
+from ansible_collections.cairn.hci.plugins.module_utils.base.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.engines.image.qcow2 import CLUSTER, Chunks, Qcow2
+from ansible_collections.cairn.hci.plugins.module_utils.engines.image.serve import READY, SETTINGS
+from ansible_collections.cairn.hci.plugins.module_utils.engines.vsphere import serve
+from ansible_collections.cairn.hci.plugins.module_utils.engines.vsphere.datastore import Datastores
+from ansible_collections.cairn.hci.plugins.module_utils.engines.vsphere.vms import look_up
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.imports.arrival import START
 
 from tests.vcenter import stand_in
 

@@ -24,11 +24,11 @@ import yaml
 ROOT = Path(__file__).resolve().parent.parent
 MADE = "<!-- Made by `make docs`; edit the source, not this page. -->\n"
 AT_ONCE = ROOT / "docs/handbook/maintenance/lock.md"
-PAIRS = "<!-- `make docs` writes this table from plugins/module_utils/operations/pairs.py. -->\n"
+PAIRS = "<!-- `make docs` writes this table from plugins/module_utils/cluster/operations/conflicts.py. -->\n"
 PORTS_PAGE = ROOT / "docs/handbook/setup/firewalls.md"
 PORTS = "<!-- `make docs` writes this table from plugins/plugin_utils/cluster/ports.py. -->\n"
 KINDS_PAGE = ROOT / "docs/handbook/setup/local-nas-san.md"
-CAPABILITIES = "<!-- `make docs` writes this table from plugins/module_utils/pools/capabilities.py. -->\n"
+CAPABILITIES = "<!-- `make docs` writes this table from plugins/module_utils/engines/pools/capabilities.py. -->\n"
 # The rows of that table: a capability, and the words for a kind with it and without it.
 ABILITIES = (
     ("failover", "local", "no", "yes"),
@@ -272,7 +272,7 @@ def role_meta(name: str, spec: dict[str, Any]) -> str:
 
 def pairs_page() -> str:
     """The page on working at once, with the table of pairs between its two marks."""
-    pairs = runpy.run_path(str(ROOT / "plugins/module_utils/operations/pairs.py"))
+    pairs = runpy.run_path(str(ROOT / "plugins/module_utils/cluster/operations/conflicts.py"))
     operations, words = list(pairs["Operation"]), {".": "", "w": "waits", "R": "refused"}
     lines = [["under way", *operations], ["---"] * (len(operations) + 1)]
     lines += [[f"**{first}**", *(words[pairs["meeting"](first, one)] for one in operations)] for first in operations]
@@ -281,7 +281,7 @@ def pairs_page() -> str:
 
 def kinds_page() -> str:
     """The page on pools outside Ceph, with the table of what each kind can do."""
-    known = runpy.run_path(str(ROOT / "plugins/module_utils/pools/capabilities.py"))["CAPABILITIES"]
+    known = runpy.run_path(str(ROOT / "plugins/module_utils/engines/pools/capabilities.py"))["CAPABILITIES"]
     kinds = ["ceph", *roles()["pools"]["storage_pools"]["options"]["kind"]["choices"]]
     lines = [["", *kinds], ["---"] * (len(kinds) + 1)]
     for title, name, yes, no in ABILITIES:

@@ -12,7 +12,7 @@ from guest_image import RELEASE
 
 NAME = "guest-tiny.img"
 SCRIPTS = host.REPOSITORY / "roles/selftest/files/guest"
-BUILDER = host.REPOSITORY / "plugins/module_utils/tiny"
+BUILDER = host.REPOSITORY / "plugins/module_utils/engines/tiny"
 TOOLS = {"mkfs.ext4": "e2fsprogs", "qemu-img": "qemu-utils"}
 
 

@@ -111,9 +111,12 @@ unknown: [test-wide]
 
 # A path is a file or a folder; * stays within one name, and braces work as in a shell. Each of these rows counts.
 also:
-  - {what: RBD images and UEFI variables, run: [test-wide], paths: ["plugins/module_utils/pools/{ceph,image*.py,secure_boot.py}"]}
-  - {what: the locks of disks, run: [test-outages], paths: [plugins/module_utils/pools/ceph/lock.py]}
-  - {what: the seeds of cloud-init, run: [test-evening], paths: [plugins/module_utils/pools/seeds.py]}
+  - what: RBD images and UEFI variables
+    run: [test-wide]
+    paths:
+      - plugins/module_utils/{cluster/volumes/{images,secure_boot}.py,engines/pools/{ceph,image*.py}}
+  - {what: the locks of disks, run: [test-outages], paths: [plugins/module_utils/engines/pools/ceph/lock.py]}
+  - {what: the seeds of cloud-init, run: [test-evening], paths: [plugins/module_utils/cluster/volumes/seeds.py]}
   - {what: erasing a node without Ceph, run: [test-mirrored], paths: [playbooks/node/erase.yml]}
   - {what: etcd's part of procedures, run: [test-mirrored], paths: ["playbooks/store/{etcd,part.yml}"]}
   - {what: moving VMs away and back, run: ["test-operations:operations"], paths: ["playbooks/node/{empty,refill}.yml"]}
@@ -125,12 +128,13 @@ also:
     run: [last-release]
     paths:
       - roles/*/*/*
-      - plugins/module_utils/{formats,library}.py
+      - plugins/module_utils/base/{formats,library}.py
       - plugins/plugin_utils/{common/renamed,planning/inherited,runs/programs}.py
       - plugins/{action/recovery,plugin_utils/bootstrap/inventory_folder}.py
-      - plugins/module_utils/{backup/{job,manifests,restic},mirror/{guard,record,vm},restore/repository,snapshot/{records,take}}.py
-      - plugins/module_utils/pools/{mirrored,stored}/table.py
-      - plugins/module_utils/{operations/{custody,records},relocation/ticket}.py
+      - plugins/module_utils/{cluster/sites/record.py,verbs/backup/{job,manifests,restic}.py,verbs/restore/repository.py}
+      - plugins/module_utils/{verbs/second_cluster/{guard,vm}.py,verbs/snapshot/{records,take}.py}
+      - plugins/module_utils/{engines/pools/drbd/table.py,engines/pools/stored/table.py}
+      - plugins/module_utils/{cluster/operations/{custody,records}.py,verbs/move_to_cluster/ticket.py}
 
 # Only the first row that has a file counts, so narrow rows stand before wide ones. Name the one suite that proves the code best.
 # After these rows, tests/lab/NAME and molecule/NAME select test-NAME.
@@ -199,24 +203,36 @@ first:
   - {what: the service of mirrored pools, run: [test-mirrored], paths: ["roles/pools/*/*{mirrored,drbd}*"]}
   - what: pools outside Ceph
     run: [test-pools]
-    paths: [roles/pools, plugins/module_utils/pools/nfs, "plugins/*/{steps/nfs_pool,look/pools,storage/kinds,vm/holders}.py"]
-  - {what: volumes at a start or a migration, run: [test-pools], paths: ["plugins/module_utils/{agent/volumes,migrate/disks}.py"]}
+    paths:
+      - roles/pools
+      - plugins/module_utils/engines/pools/nfs
+      - plugins/{*/storage/kinds.py,*/vm/holders.py}
+      - plugins/module_utils/{cluster/state/pools.py,programs/steps/nfs_pool.py}
+  - {what: volumes at a start or a migration, run: [test-pools], paths: ["plugins/module_utils/{programs/agent/volumes.py,verbs/migrate/disks.py}"]}
   - what: backups and restores outside Ceph
     run: [test-pools]
-    paths: ["plugins/module_utils/{backup/served,libvirt/pull,restore/copied,selftest/pools}.py"]
+    paths: ["plugins/module_utils/{engines/libvirt/pull.py,programs/selftest/pools.py,verbs/backup/served.py,verbs/restore/copied.py}"]
   - what: mirrored pools
     run: [test-mirrored]
-    paths: ["plugins/module_utils/{pools/mirrored,pools/lvm,agent/mirrored.py,steps/mirrored_pool.py}"]
+    paths: ["plugins/module_utils/{engines/pools/{drbd,lvm},programs/agent/drbd_service.py,programs/steps/mirrored_pool.py}"]
   - what: moves and choices of copies
     run: [test-mirrored]
-    paths: ["plugins/*/{migrate/copies,verbs/copies,steps/vm_copies,steps/vm_copy_choice}.py", "playbooks/vm/{pair,choose_copy}.yml"]
-  - {what: base images without Ceph, run: [test-mirrored], paths: [plugins/module_utils/base_images]}
+    paths:
+      - plugins/*/verbs/copies.py
+      - plugins/module_utils/{programs/steps/{vm_copies,vm_copy_choice}.py,verbs/migrate/copies.py}
+      - playbooks/vm/{pair,choose_copy}.yml
+  - {what: base images without Ceph, run: [test-mirrored], paths: [plugins/module_utils/cluster/volumes/base_images.py]}
   - what: etcd
     run: [test-mirrored]
-    paths: [roles/etcd, "plugins/*/{etcd.py,steps/etcd_*,store/etcd*,agent/etcd_mark.py}"]
+    paths:
+      - roles/etcd
+      - plugins/module_utils/{engines/etcd.py,engines/store/{etcd,etcd_authority,etcd_member,etcd_report}.py,programs/agent/etcd_mark.py}
+      - plugins/module_utils/programs/steps/{etcd_authority,etcd_certificate,etcd_member}.py
   - what: pools on LVM
     run: [test-pools]
-    paths: ["plugins/module_utils/{pools/local,pools/san,agent/san.py,disk/erasing.py}", "plugins/*/steps/{local_pool,san_*}.py"]
+    paths:
+      - plugins/module_utils/{engines/disk/erasing.py,engines/pools/{local,san},programs/agent/san.py}
+      - plugins/module_utils/programs/steps/{local_pool,san_access,san_pool}.py
   - {what: its inventory, run: [test-release], paths: [tests/lab/inventories/release.yml]}
   - {what: its inventory, run: [test-rooms], paths: ["tests/lab/inventories/{reports,rooms}.yml"]}
   - {what: its inventory, run: [test-second-year], paths: [tests/lab/inventories/second_year.yml]}
@@ -227,7 +243,7 @@ first:
   # Installation
   - what: the installer (the suite is skipped without KVM)
     run: [test-installer]
-    paths: [installer, roles/installer, "plugins/*/{installer,steps/installation.py}"]
+    paths: [installer, roles/installer, "plugins/module_utils/{programs/steps/installation.py,verbs/installer}"]
   - what: servers that boot from the manager
     run: [test-fourth]
     paths: ["manager/cairn/server/{,web/pages/}newcomers.py", "roles/manager/*/*pxe*"]
@@ -235,58 +251,91 @@ first:
     run: [test-bootstrap]
     paths:
       - playbooks/{bootstrap.yml,first}
-      - plugins/*/{bootstrap,discovery,bmc_user.py,bmc_password.py,first_login.py,proposal.py,server_info.py,site_run.py}
-      - plugins/module_utils/node/bmc_user.py
+      - plugins/*/{bmc_password.py,bmc_user.py,bootstrap,first_login.py,proposal.py,server_info.py,site_run.py}
+      - plugins/module_utils/verbs/discovery
+      - plugins/module_utils/engines/node/bmc_user.py
       - manager/cairn/cli/bootstrap.py
       - tests/lab/harness/{person,room}.py
   - what: the storage of a pool of XCP-ng
     run: [test-xcp]
-    paths: [playbooks/xcp.yml, plugins/plugin_utils/xcp, "plugins/*/{xcp_proposal,image/xapi,xapi_cloud_vm,xapi_passthrough,xapi_sr}.py", tests/xcp]
+    paths:
+      - playbooks/xcp.yml
+      - plugins/plugin_utils/xcp
+      - plugins/*/{xapi_cloud_vm,xapi_passthrough,xapi_sr,xcp_proposal}.py
+      - plugins/module_utils/engines/image/xapi.py
+      - tests/xcp
   - what: the adoption of a Ceph
     run: [test-adoption]
     paths:
       - playbooks/{adopt.yml,steps/adoption.yml,steps/consent.yml}
-      - plugins/*/{adoption,planning/adoption.py,ceph_adoption*,{,steps/}ceph_ansible*}
+      - plugins/{*/{adoption,ceph_adoption*,ceph_ansible*},*/planning/adoption.py}
+      - plugins/module_utils/{programs/steps/ceph_ansible_disks.py,verbs/adoption}
       - roles/ceph/tasks/{adopt*,ceph_ansible.yml}
       - tests/lab/harness/adoption.py
   - what: the upgrade of Debian
     run: ["test-long:upgrade"]
-    paths: ["playbooks/{,rolling/}upgrade*", "roles/base/*/*upgrade*", "plugins/module_utils/{steps/debian_release,node/release}.py"]
-  - {what: whose Ceph the nodes have, run: [test-reinstall], paths: [plugins/plugin_utils/cluster/ceph.py, plugins/module_utils/ceph/owner.py]}
-  - {what: new nodes, run: [test-joining], paths: [plugins/plugin_utils/cluster/members.py, "plugins/module_utils/{ceph/mon,libvirt/cpu}.py"]}
+    paths: ["playbooks/{,rolling/}upgrade*", "roles/base/*/*upgrade*", "plugins/module_utils/{engines/node/release.py,programs/steps/debian_release.py}"]
+  - {what: whose Ceph the nodes have, run: [test-reinstall], paths: [plugins/plugin_utils/cluster/ceph.py, plugins/module_utils/engines/ceph/owner.py]}
+  - what: new nodes
+    run: [test-joining]
+    paths:
+      - plugins/plugin_utils/cluster/members.py
+      - plugins/module_utils/{engines/ceph/mon.py,engines/libvirt/cpu.py}
   - what: the removal of nodes
     run: [test-removal]
     paths: ["playbooks/{remove_node.yml,replace_node.yml,node}", "playbooks/store/ceph/{can_leave,left,remove,replaced,stop_osds}.yml",
-            "plugins/module_utils/{steps/ceph_host,steps/ceph_purge,ceph/host}.py"]
+            "plugins/module_utils/{engines/ceph/host.py,programs/steps/{ceph_host,ceph_purge}.py}"]
 
   # What needs a kernel or emulated hardware
   - what: storage VMs
     run: [passthrough-smoke]
-    paths: [roles/storage_vm, "playbooks/{storage_vm,steps/storage.yml,rolling/*storage_vm.yml}", "plugins/*/*/storage_vm*.py"]
+    paths:
+      - roles/storage_vm
+      - playbooks/{storage_vm,steps/storage.yml,rolling/*storage_vm.yml}
+      - plugins/*/*/storage_vm*.py
+      - plugins/module_utils/programs/agent/storage_vm.py
   - what: PCI devices and emulated nodes
     run: [test-pci]
-    paths: ["plugins/*/{pci*,planning/pci.py,node/iommu.py,node/pci*}", tests/integration/targets/pci_device, "lab/{boot_disk,qemu,qmp}.py"]
+    paths:
+      - plugins/{*/pci*,*/planning/pci.py}
+      - plugins/module_utils/engines/node/{iommu,pci,pci_boot,pci_device,pci_sysfs,pci_use}.py
+      - tests/integration/targets/pci_device
+      - lab/{boot_disk,qemu,qmp}.py
   - what: LVM and watchdogs
     run: [test-kernel]
-    paths: ["plugins/module_utils/{disk/lvm*,osd/volumes.py,osd/db.py}", "roles/ha/{tasks/watchdog.yml,templates/sbd.j2}"]
+    paths: ["plugins/module_utils/{engines/disk/lvm*,engines/osd/{db,volumes}.py}", "roles/ha/{tasks/watchdog.yml,templates/sbd.j2}"]
 
   # Networks
   - what: FRR
     run: [test-evpn, "test-networks:connections"]
-    paths: ["roles/network/{handlers,templates,tasks/frr.yml}", "plugins/*/*/{bgp,evpn}.py"]
+    paths: ["roles/network/{handlers,templates,tasks/frr.yml}", "plugins/*/*/bgp.py", "plugins/module_utils/engines/network/evpn.py"]
   - what: the networks that servers bring
     run: [test-brought]
-    paths: ["plugins/module_utils/network/{carry,former,handover,hooks,ifupdown,keepalived,takeover}.py", plugins/plugin_utils/runs/ansible_settings.py]
+    paths: ["plugins/module_utils/engines/network/{carry,former,handover,hooks,ifupdown,keepalived,takeover}.py", plugins/plugin_utils/runs/ansible_settings.py]
   - {what: changes of a running network, run: ["test-field:network"], paths: ["playbooks/{rolling,steps}/network.yml"]}
   - what: the firewall
     run: ["test-access:firewall"]
-    paths: ["plugins/*/*/{firewall,firewall_rules,reserved,ports}.py", "plugins/*/firewall.py", "roles/network/*/{*firewall,keeper,cairn-protection}.*"]
+    paths:
+      - plugins/*/*/{firewall,ports,reserved}.py
+      - plugins/module_utils/{engines/network/{firewall,firewall_rules,reserved}.py,programs/steps/firewall.py}
+      - plugins/module_utils/verbs/migrate/ports.py
+      - plugins/*/firewall.py
+      - roles/network/*/{*firewall,keeper,cairn-protection}.*
   - what: rules that stay loaded
     run: ["test-networks:rules"]
-    paths: ["plugins/module_utils/{agent,network}/protection.py", plugins/module_utils/agent/ruleset.py, "roles/libvirt/*/*protection*"]
+    paths:
+      - plugins/module_utils/{engines/network/protection.py,programs/agent/protection.py}
+      - plugins/module_utils/programs/agent/ruleset.py
+      - roles/libvirt/*/*protection*
   - what: bridges, bonds and VLANs
     run: [test-vlans]
-    paths: [roles/network, "plugins/*/{network,cluster/networks.py,bridge*}", "plugins/*/*/{trunks,vlans}.py", tests/integration/targets/bond]
+    paths:
+      - roles/network
+      - plugins/{*/bridge*,*/cluster/networks.py}
+      - plugins/module_utils/engines/network
+      - plugins/*/*/trunks.py
+      - plugins/module_utils/engines/libvirt/vlans.py
+      - tests/integration/targets/bond
   - what: pools of addresses
     run: ["test-networks:pools"]
     paths: ["plugins/plugin_utils/guest_networks/pool*", plugins/lookup/pool_address.py, roles/vm/tasks/addresses.yml]
@@ -295,7 +344,8 @@ first:
     paths:
       - roles/{dns,ovn,vm/tasks/networks.yml}
       - playbooks/trace.yml
-      - plugins/{vars,*/ovn*,*/guest_networks,*/read/way.py,*/reports/guest_networks.py,*/trace.py}
+      - plugins/{*/{guest_networks,ovn*,trace.py},*/read/way.py,*/reports/guest_networks.py,vars}
+      - plugins/module_utils/engines/ovn
       - lab/switch.py
       - tests/lab/harness/files/stand_in.py
 
@@ -305,101 +355,154 @@ first:
     paths:
       - playbooks/{vm/{send,receive,move_to_cluster},steps/ticket}.yml
       - manager/cairn/server/moves
-      - plugins/*/{relocation,operations/custody.py,verbs/courier.py,{verbs,vm}/relocation.py,{steps/vm_send,steps/vm_receive,cluster_move}.py}
+      - plugins/{*/cluster_move.py,*/verbs/{courier,relocation}.py,*/vm/relocation.py}
+      - plugins/module_utils/{cluster/operations/custody.py,programs/steps/{vm_receive,vm_send}.py,verbs/move_to_cluster}
   - what: the second cluster
     run: [test-mirror]
-    paths: [roles/mirror, "playbooks/vm/{mirror,demote.yml,promote.yml,resync.yml}", "plugins/*/{,steps/}*mirror*", plugins/plugin_utils/vm/mirror.py]
+    paths:
+      - roles/mirror
+      - playbooks/vm/{mirror,demote.yml,promote.yml,resync.yml}
+      - plugins/*/*mirror*
+      - plugins/module_utils/{cluster/sites,programs/steps/mirrored_vm.py,verbs/second_cluster}
+      - plugins/plugin_utils/vm/mirror.py
   - what: restores
     run: ["test-backup:restore"]
-    paths: ["playbooks/{vm,steps}/restore*", "plugins/*/{{,steps/}restore*,recovery.py,pools/{,ceph/}filling.py}", "roles/backup/files/cairn-restore*"]
+    paths:
+      - playbooks/{vm,steps}/restore*
+      - plugins/*/{recovery.py,restore*}
+      - plugins/module_utils/{engines/pools/ceph/filling.py,engines/pools/filling.py,programs/steps/restored_vm.py,verbs/restore}
+      - roles/backup/files/cairn-restore*
   - what: backups
     run: ["test-backup:backup"]
     paths:
       - roles/backup
       - playbooks/vm/backup.yml
       - tests/lab/harness/repository.py
-      - plugins/*/{backup,vm_backup.py,*/backups.py,agent/cairn_backup.py,vm/backup.py}
-      - plugins/module_utils/pools/{changes,chunks,ceph/changes,ceph/configuration}.py
+      - plugins/{*/*/backups.py,*/vm/backup.py,*/vm_backup.py}
+      - plugins/module_utils/{cluster/health/backups.py,programs/agent/cairn_backup.py,verbs/backup}
+      - plugins/module_utils/{engines/pools/ceph/{changes,configuration}.py,engines/pools/{changes,chunks}.py}
   - what: imports from VMware
     run: [test-vmware]
     paths:
       - playbooks/vm/{*_vmware.yml,foreign/read_vmware.yml}
-      - plugins/*/{vsphere*,steps/vsphere*,image/vmx.py,transfer/virtio.py,transfer/vsphere.py,verbs/vmware.py}
+      - plugins/{*/verbs/vmware.py,*/vsphere*}
+      - plugins/module_utils/{engines/image/vmx.py,engines/vsphere,programs/steps/vsphere_import.py,verbs/imports/{virtio,vsphere}.py}
   - what: imports from XCP-ng
     run: ["test-disks:xen"]
-    paths: ["plugins/module_utils/*/{xapi*,xva*}", "playbooks/vm/foreign/*_pool.yml"]
-  - {what: the hardware of new VMs, run: ["test-disks:hardware"], paths: ["plugins/*/{steps/secure_boot*,*/secure_boot.py,*/hardware.py}"]}
+    paths:
+      - plugins/module_utils/{engines/image/{xapi_values,xapi_vm,xva,xva_machine}.py,programs/steps/xapi_vm.py,verbs/imports/xva.py}
+      - playbooks/vm/foreign/*_pool.yml
+  - what: the hardware of new VMs
+    run: ["test-disks:hardware"]
+    paths:
+      - plugins/*/*/{hardware,secure_boot}.py
+      - plugins/module_utils/{cluster/volumes/secure_boot.py,engines/libvirt/hardware.py,programs/steps/secure_boot_certificates.py}
   - what: guests without cloud-init
     run: ["test-disks:guests"]
-    paths: ["plugins/*/{agent/*tpm.py,vm/foreign*,vm_rename.py}", playbooks/vm/rename.yml]
+    paths: ["plugins/{*/vm/foreign*,*/vm_rename.py}", "plugins/module_utils/programs/agent/{bound_tpm,tpm}.py", playbooks/vm/rename.yml]
   - what: snapshots, clones, imports and exports
     run: ["test-disks:disks"]
     paths:
       - playbooks/vm/{clone.yml,export.yml,foreign,import.yml,rollback.yml,*snapshot*}
-      - plugins/module_utils/{image,pools,snapshot,transfer,verbs/snapshots.py}
-      - plugins/*/{appliance_info.py,foreign*,import*,steps/rbd_import.py,vm_clone.py,vm_disk.py,vm_export.py,vm_snapshot*}
+      - plugins/module_utils/{cluster/volumes/{assignment,creation,disposal,images,seeds}.py,engines/{image,pools}}
+      - plugins/module_utils/verbs/{export.py,identities.py,imports,move_disk,snapshot,snapshots.py}
+      - plugins/*/{appliance_info.py,foreign*,import*,vm_clone.py,vm_disk.py,vm_export.py,vm_snapshot*}
+      - plugins/module_utils/programs/steps/rbd_import.py
       - tests/lab/harness/pair.py
   - what: the trash
     run: ["test-day:away"]
-    paths: ["playbooks/*trash.yml", plugins/module_utils/trash, "plugins/*/{rbd_trash*,trash_table.yml,verbs/trash.py}"]
-  - {what: an external Ceph, run: ["test-services:external"], paths: ["roles/ceph/*/external*", "plugins/*/{ceph/external,steps/ceph_external_pool}.py"]}
+    paths: ["playbooks/*trash.yml", plugins/module_utils/verbs/trash, "plugins/*/{rbd_trash*,trash_table.yml}", "plugins/module_utils/verbs/volumes.py"]
+  - what: an external Ceph
+    run: ["test-services:external"]
+    paths:
+      - roles/ceph/*/external*
+      - plugins/module_utils/{engines/ceph/external.py,programs/steps/ceph_external_pool.py}
   - what: storage for others
     run: ["test-services:services"]
-    paths: [roles/services, playbooks/client.yml, "plugins/*/{services,agent/start_nfs.py,ceph_fs.py,ceph_share.py,s3_user.py}", tests/lab/harness/gateways.py]
+    paths:
+      - roles/services
+      - playbooks/client.yml
+      - plugins/*/{ceph_fs.py,ceph_share.py,s3_user.py,services}
+      - plugins/module_utils/{cluster/services,programs/agent/start_nfs.py}
+      - tests/lab/harness/gateways.py
   - what: OSDs and their disks
     run: ["test-operations:disks"]
-    paths: ["playbooks/{osd,destroy.yml,remove_osd.yml,replace_disk.yml}", "plugins/*/{osd,disk,ceph_osd*,storage/disk*}", roles/ceph/tasks/osd.yml]
+    paths:
+      - playbooks/{osd,destroy.yml,remove_osd.yml,replace_disk.yml}
+      - plugins/{*/ceph_osd*,*/storage/disk*}
+      - plugins/module_utils/engines/{disk,osd}
+      - roles/ceph/tasks/osd.yml
 
   # Availability
   - what: migrations
     run: [test-migrations]
     paths:
       - playbooks/{vm,steps}/*migrat*
-      - plugins/*/{migrat*,pacemaker/*migration*,pacemaker/moves.py,pacemaker/underway.py,libvirt/arrival.py}
-      - plugins/*/{vm_migration.py,ha/migration.py,verbs/migrations.py,pacemaker/ownership.py,pacemaker/scope.py,command_line}
+      - plugins/*/migrat*
+      - plugins/module_utils/{cluster/pacemaker/{cib_migrations,migration,moves,underway}.py,engines/libvirt/arrival.py,verbs/migrate}
+      - plugins/{*/verbs/migrations.py,*/vm_migration.py}
+      - plugins/module_utils/{cluster/ha/migration.py,cluster/pacemaker/{ownership,scope}.py,programs/command_line}
       - roles/ha/*/{*migrat*,cairn-move.service}
-      - plugins/module_utils/libvirt/release.py
+      - plugins/module_utils/engines/libvirt/release.py
       - tests/lab/harness/migrations.py
   - what: faults between dead and alive
     run: [test-partial]
     paths:
-      - plugins/module_utils/agent/{causes,daemons,links,lookout,osds,partition,steering}.py
+      - plugins/module_utils/programs/agent/{causes,daemons,links,lookout,osds,partition,steering}.py
       - roles/ha/*/*lookout*
       - tests/lab/harness/{partial.py,files/hold_thread.py}
   - what: balance and sleeping nodes
     run: ["test-night:night"]
     paths:
       - playbooks/{balance,wake,steps/wake}.yml
-      - plugins/*/{balance*,schedule,steps/awake_node.py,ha/schedule.py,pacemaker/balance.py,pacemaker/capacity.py,pacemaker/sleep.py}
-      - plugins/module_utils/capacity
+      - plugins/{*/balance*,*/ha/schedule.py}
+      - plugins/module_utils/{cluster/balance,cluster/pacemaker/{balance,capacity,sleep}.py,programs/schedule,programs/steps/awake_node.py}
+      - plugins/module_utils/cluster/capacity
       - roles/ha/*/*schedule*
-  - {what: the UPS, run: ["test-field:power"], paths: ["plugins/*/{agent/power,ha/ups}.py", "roles/ha/*/ups*"]}
+  - {what: the UPS, run: ["test-field:power"], paths: ["plugins/*/ha/ups.py", "plugins/module_utils/programs/agent/power.py", "roles/ha/*/ups*"]}
   - what: fencing and the guard
     run: [test-outages]
     paths:
-      - plugins/module_utils/agent/{elections.py,fence_*,guard.py,membership.py,silence.py,unfence.py,vm.py}
-      - plugins/module_utils/{node/bmc,node/ipmi,node/redfish}.py
+      - plugins/module_utils/programs/agent/{elections.py,fence_*,guard.py,membership.py,silence.py,unfence.py,vm.py}
+      - plugins/module_utils/engines/node/{bmc,ipmi,redfish}.py
       - roles/ha/{files/vm.sh,templates/cairn-guard*,templates/corosync*}
       - tests/lab/harness/{bad_line.py,injection.py,pauses.py,scenarios.py,trial.py,files/monitor.c}
   - what: rooms and witnesses
     run: [test-rooms]
-    paths: ["plugins/*/{ha/domains,cluster/votes,ceph/crush,ceph_location}.py", "tests/lab/harness/{rooms,files/rbd_records}.py"]
+    paths:
+      - plugins/{*/ceph_location.py,*/cluster/votes.py,*/ha/domains.py}
+      - plugins/module_utils/engines/ceph/crush.py
+      - tests/lab/harness/{rooms,files/rbd_records}.py
 
   # The operator's playbooks
   - what: drains, reboots and updates
     run: ["test-operations:operations"]
     paths:
       - playbooks/{rolling*,cluster_st*,*drain.yml,reboot.yml,steps/next_node.yml,store}
-      - plugins/*/{agent/maintenance.py,pacemaker/drain.py,cluster_node*,outdated*,node/outdated.py,node/updates.py}
+      - plugins/*/{cluster_node*,outdated*}
+      - plugins/module_utils/{cluster/pacemaker/drain.py,engines/node/{outdated,updates}.py,programs/agent/maintenance.py}
   - what: keys and certificates
     run: ["test-field:secrets"]
-    paths: ["playbooks/rotate*", "plugins/*/{tls_certificate*,certificates.py,libvirt/certificate.py}", "tests/lab/harness/{certificates,leaks}.py"]
+    paths:
+      - playbooks/rotate*
+      - plugins/*/tls_certificate*
+      - plugins/module_utils/{base/certificates.py,engines/libvirt/certificate.py}
+      - tests/lab/harness/{certificates,leaks}.py
   - what: reports and the benchmark
     run: ["test-rooms:reports"]
-    paths: ["playbooks/{benchmark,report}.yml", "plugins/*/{{,steps/}benchmark*,*usage*,reports.py}"]
+    paths:
+      - playbooks/{benchmark,report}.yml
+      - plugins/*/{*usage*,benchmark*,reports.py}
+      - plugins/module_utils/{programs/steps/benchmark_probe.py,verbs/{benchmark,usage}}
   - what: the self-test
     run: [test-selftest]
-    paths: [roles/selftest, playbooks/selftest.yml, "plugins/*/{,steps/}{selftest*,tiny*}", lab/tiny_image.py, tests/lab/harness/selftest.py]
+    paths:
+      - roles/selftest
+      - playbooks/selftest.yml
+      - plugins/*/selftest*
+      - plugins/module_utils/{engines/tiny,programs/selftest,programs/steps/{selftest,selftest_probe,tiny_guest}.py}
+      - lab/tiny_image.py
+      - tests/lab/harness/selftest.py
 
   # The manager
   - what: logins, certificates, uploads and alerts
@@ -417,7 +520,8 @@ first:
       - manager/cairn/server/{*.py,changes,cluster,guests,inventory,monitoring,runs}
       - roles/{manager,monitoring}
       - playbooks/{steps/manager.yml,steps/inventory.yml,steps/publish.yml,vars/verbs.yml}
-      - plugins/*/{watch,cluster/manager.py,agent/*_metrics.py,prometheus.py,vm/steps.py,operations}
+      - plugins/{*/cluster/manager.py,*/vm/steps.py}
+      - plugins/module_utils/{base/prometheus.py,cluster/operations,programs/agent/{node_metrics,vm_metrics}.py,programs/watch}
       - tests/lab/harness/changes.py
 
   # What every cluster uses
@@ -436,6 +540,7 @@ first:
       - playbooks/{site.yml,status.yml,support.yml,verify.yml,steps,vars,vm/power.yml}
       - plugins/{action,callback,filter,inventory,lookup,modules}
       - plugins/plugin_utils/{actions,capacity,cluster,common,ha,internals,planning,read,reports,runs,storage,support,verbs,vm}
-      - plugins/module_utils/{*.py,agent,ceph,ha,health,libvirt,look,node,pacemaker,steps,store,support,verbs}
+      - plugins/module_utils/{base,cluster/{ha,health,pacemaker,state,vms},engines/{ceph,libvirt,node,store},programs/{agent,steps}}
+      - plugins/module_utils/{*/__init__.py,cluster/volumes,verbs/{*.py,support}}
       - tests/integration
   - {what: what every test on a lab uses, run: [test-wide], paths: [lab, "tests/lab/{conftest.py,harness}"]}

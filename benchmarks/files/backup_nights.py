@@ -17,14 +17,14 @@ from types import SimpleNamespace
 from typing import Any
 from unittest.mock import patch
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup import night
-from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
-from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
-from ansible_collections.cairn.hci.plugins.module_utils.pools.chunks import CHUNK, chunk_path
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.chunks import CHUNK, chunk_path
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup import night
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.restic import Restic
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.settings import Settings
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.snapshot.find import FoundVm
 
-from tests.unit.plugins.module_utils.backup.pool import Pool, finder_of
-from tests.unit.plugins.module_utils.pools.fake import Pools
+from tests.unit.plugins.module_utils.engines.pools.fake import Pools
+from tests.unit.plugins.module_utils.verbs.backup.pool import Pool, finder_of
 
 PACKAGE = night.__name__.removesuffix("night")
 # Chunks of each VM that change in a day.

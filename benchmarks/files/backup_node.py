@@ -20,14 +20,14 @@ import rbd
 
 sys.path.insert(0, "/usr/local/lib/cairn/library/current")
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup.job import VmBackup
-from ansible_collections.cairn.hci.plugins.module_utils.backup.manifests import remove_copy
-from ansible_collections.cairn.hci.plugins.module_utils.backup.night import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
-from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import Cluster
-from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder
+from ansible_collections.cairn.hci.plugins.module_utils.engines.ceph.connection import Cluster
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.storage import Storage
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.job import VmBackup
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.manifests import remove_copy
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.night import CONNECTION
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.restic import Restic
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.settings import Settings
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.snapshot.find import VmFinder
 
 # In memory, because a real repository doesn't share its disk with the OSDs, as all files of the lab do.
 NAME, POOL, FOLDER = "backup-bench", "vms", "/dev/shm/backup-bench"

@@ -186,7 +186,8 @@ def measure(runs: int, cache: str, discard: str, threads: int) -> dict[str, dict
 
 def our_driver(pool: Any) -> Any:
     """Return the element `driver` of a new VM's disk in a pool."""
-    options, hardware, to_xml = (import_module(f"{CODE}libvirt.{name}") for name in ("options", "hardware", "to_xml"))
+    names = ("options", "hardware", "to_xml")
+    options, hardware, to_xml = (import_module(f"{CODE}engines.libvirt.{name}") for name in names)
     host = options.Capabilities("kvm", "x86_64", frozenset({"q35"}), 0)
     disk = {"name": "disk0", "pool": pool.name, "image": NAME}
     given = {"name": "new", "hardware": hardware.VERSIONS[-1], "disks": [disk]}
@@ -229,7 +230,7 @@ def measure_pool(pool: Any, runs: int) -> dict[str, dict[str, list[float]]]:
 def measure_pools(runs: int) -> dict[str, object]:
     """Return the rates of each pool that this node has, by the title of its kind."""
     sys.path.append(LIBRARY)
-    storage, found = import_module(f"{CODE}pools.storage").Storage(), dict[str, object]()
+    storage, found = import_module(f"{CODE}engines.pools.storage").Storage(), dict[str, object]()
     for pool in (storage[name] for name in storage.declared):
         if NAME not in pool.volumes():
             pool.create(NAME, SIZE)

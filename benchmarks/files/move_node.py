@@ -37,8 +37,8 @@ def library(name: str) -> Any:
 @contextmanager
 def opened() -> Iterator[Any]:
     """Yield the finder of VMs, with the open storage."""
-    storage = library("pools.storage").Storage(library("store.opener").options_here(600))
-    with storage, library("snapshot.find").VmFinder(storage, HOME) as finder:
+    storage = library("engines.pools.storage").Storage(library("engines.store.opener").options_here(600))
+    with storage, library("verbs.snapshot.find").VmFinder(storage, HOME) as finder:
         yield finder
 
 
@@ -64,10 +64,10 @@ def running(finder: Any, size: int, pools: list[str]) -> Iterator[None]:
             volume.write(at, os.urandom(4 * MIB))
         volume.flush()
     root = ET.fromstring(DOMAIN)
-    library("libvirt.to_xml").put_source(root.find("devices/disk"), disk_in(finder, HOME))
+    library("engines.libvirt.to_xml").put_source(root.find("devices/disk"), disk_in(finder, HOME))
     domain = finder.connection(finder.own).defineXML(ET.tostring(root, "unicode"))
     try:
-        domain.createWithFlags(library("libvirt.connection").binding().VIR_DOMAIN_START_PAUSED)
+        domain.createWithFlags(library("engines.libvirt.connection").binding().VIR_DOMAIN_START_PAUSED)
         yield
     finally:
         if domain.isActive():
@@ -75,15 +75,15 @@ def running(finder: Any, size: int, pools: list[str]) -> Iterator[None]:
         domain.undefine()
         for pool in set(pools):
             for name in (VOLUME, COPY):
-                library("transfer.definition").discard_image(finder.storage, f"{pool}/{name}")
+                library("verbs.move_disk.definition").discard_image(finder.storage, f"{pool}/{name}")
 
 
 def convert(old: Any, new: Any, size: int) -> None:
     """Copy the disk with qemu-img into a new volume."""
     new.create(COPY, size)
     # Only Ceph lends an image that a domain has.
-    place = library("pools.places").place_of(old.can, f"{old.name}/{VOLUME}")
-    lent = old.qemu_image(VOLUME) if old.name == HOME else nullcontext(library("pools.pool").QemuImage(place))
+    place = library("engines.pools.places").place_of(old.can, f"{old.name}/{VOLUME}")
+    lent = old.qemu_image(VOLUME) if old.name == HOME else nullcontext(library("engines.pools.pool").QemuImage(place))
     with lent as source, new.qemu_image(COPY) as target:
         command = ["qemu-img", "convert", "-n", "-U", "-t", "none", "-T", "none", "-f", old.can.format]
         subprocess.run([*command, "-O", target.format, source.file, target.file], check=True)
@@ -91,17 +91,17 @@ def convert(old: Any, new: Any, size: int) -> None:
 
 def move(finder: Any, old: str, new: str) -> None:
     """Move the disk as site.yml does. The old one is deleted, and doesn't fill the trash."""
-    without_finish = type("Move", (library("transfer.mirror").LiveMove,), {"finish": lambda _self: None})
+    without_finish = type("Move", (library("verbs.move_disk.block_copy").LiveMove,), {"finish": lambda _self: None})
     without_finish(finder, finder.get(NAME), f"{old}/{VOLUME}", disk_in(finder, new)).run()
 
 
 def back_up(finder: Any) -> None:
     """Make a backup into a new repository."""
     with tempfile.TemporaryDirectory(dir="/var/tmp") as folder:
-        settings = library("backup.settings").Settings(HOME, [], folder, "secret", {}, False, "", 0, {})
-        restic = library("backup.restic").Restic(settings)
+        settings = library("verbs.backup.settings").Settings(HOME, [], folder, "secret", {}, False, "", 0, {})
+        restic = library("verbs.backup.restic").Restic(settings)
         restic.open()
-        library("backup.job").VmBackup(finder, restic, settings, lambda *_progress: None).run(NAME)
+        library("verbs.backup.job").VmBackup(finder, restic, settings, lambda *_progress: None).run(NAME)
 
 
 def peak() -> float:
@@ -121,7 +121,7 @@ def measure(size: int, runs: int) -> dict[str, Any]:
                 plain = seconds(convert, storage[old], storage[new], size)
                 storage[new].remove(COPY)
                 way.append([plain, seconds(move, finder, old, new)])
-                library("transfer.definition").discard_image(storage, f"{old}/{VOLUME}")
+                library("verbs.move_disk.definition").discard_image(storage, f"{old}/{VOLUME}")
             found["move"] = peak()
             move(finder, HOME, pools[1])
             back_up(finder)

@@ -8,10 +8,10 @@ import sys
 from contextlib import closing
 from threading import Thread
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup import restic
-from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
-from ansible_collections.cairn.hci.plugins.module_utils.restore.repository import Repository
-from ansible_collections.cairn.hci.plugins.module_utils.restore.server import Server, Shelf
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup import restic
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.settings import Settings
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.restore.repository import Repository
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.restore.server import Server, Shelf
 
 
 def main() -> None:

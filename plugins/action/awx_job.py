@@ -15,10 +15,11 @@ from ansible.inventory.manager import InventoryManager
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.action import ActionBase
-from ansible_collections.cairn.hci.plugins.module_utils.calls import failure
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import awx_job, copies
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import pinned_keys
+
+from ..module_utils.base.calls import failure
+from ..module_utils.base.resource import Object, ResourceError
+from ..plugin_utils.bootstrap import awx_job, copies
+from ..plugin_utils.common import pinned_keys
 
 # Each prints one line with a word, a name and a content for each file, and nothing if it has none.
 SEND = 'send() { data=$(base64 -w0) && [ "$data" ] && echo "cairn-file $1 $data"; }; '

@@ -5,9 +5,9 @@
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.actions.confirmed import ConfirmedAction
-from ansible_collections.cairn.hci.plugins.plugin_utils.actions.reported import reported_result
+from ..module_utils.base.resource import Object
+from ..plugin_utils.actions.confirmed import ConfirmedAction
+from ..plugin_utils.actions.reported import reported_result
 
 
 class ActionModule(ConfirmedAction):

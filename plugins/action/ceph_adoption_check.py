@@ -5,14 +5,14 @@
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.adoption import comparison, found
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import UNCHANGED, Dialog
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.playbook_names import as_called
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.planning import controller
-from ansible_collections.cairn.hci.plugins.plugin_utils.read import reader
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import plain
+from ..module_utils.base.resource import Object, ResourceError
+from ..plugin_utils.adoption import comparison, found
+from ..plugin_utils.bootstrap.dialog import UNCHANGED, Dialog
+from ..plugin_utils.common.playbook_names import as_called
+from ..plugin_utils.common.schema import Problems, some
+from ..plugin_utils.planning import controller
+from ..plugin_utils.read import reader
+from ..plugin_utils.read.host_variables import plain
 
 
 class ActionModule(Dialog):

@@ -8,23 +8,18 @@ from __future__ import annotations
 from pathlib import Path
 
 from ansible.vars.plugins import get_vars_from_path
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import natural
-from ansible_collections.cairn.hci.plugins.plugin_utils.adoption import found, logins, proposal, variables
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import laptop
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import (
-    UNCHANGED,
-    Dialog,
-    printable,
-    stop_at,
-    tell,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import nodes
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Machine, attempt
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.silence import complaint
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import manager_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables, plain
+
+from ..module_utils.base.resource import Object, ResourceError
+from ..module_utils.base.units import natural
+from ..plugin_utils.adoption import found, logins, proposal, variables
+from ..plugin_utils.bootstrap import laptop
+from ..plugin_utils.bootstrap.dialog import UNCHANGED, Dialog, printable, stop_at, tell
+from ..plugin_utils.cluster import nodes
+from ..plugin_utils.cluster.inventory import Machine, attempt
+from ..plugin_utils.common.schema import Problems
+from ..plugin_utils.common.silence import complaint
+from ..plugin_utils.internals.inventory import manager_of
+from ..plugin_utils.read.host_variables import HostVariables, plain
 
 # Ansible's own variables, and those of this playbook.
 NOT_THEIRS = ("_", "ansible_", "inventory", "group_names", "groups", "playbook_dir", "cairn_", "discovered_", "omit")

@@ -14,17 +14,18 @@ from pathlib import Path
 
 from ansible import constants, context
 from ansible.utils.display import Display
-from ansible_collections.cairn.hci.plugins.module_utils.command import start
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.adoption import ceph_ansible, logins
-from ansible_collections.cairn.hci.plugins.plugin_utils.adoption.proposal import as_yaml
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import laptop
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import Dialog
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.planning import controller
-from ansible_collections.cairn.hci.plugins.plugin_utils.planning.adoption import playbook_in
-from ansible_collections.cairn.hci.plugins.plugin_utils.read import reader
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import plain
+
+from ..module_utils.base.command import start
+from ..module_utils.base.resource import Object, ResourceError
+from ..plugin_utils.adoption import ceph_ansible, logins
+from ..plugin_utils.adoption.proposal import as_yaml
+from ..plugin_utils.bootstrap import laptop
+from ..plugin_utils.bootstrap.dialog import Dialog
+from ..plugin_utils.common.schema import Problems
+from ..plugin_utils.planning import controller
+from ..plugin_utils.planning.adoption import playbook_in
+from ..plugin_utils.read import reader
+from ..plugin_utils.read.host_variables import plain
 
 # Its ansible.cfg would trust every host key, and use facts that are two hours old. Ours would hide its tasks.
 SETTINGS = {

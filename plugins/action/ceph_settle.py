@@ -8,8 +8,9 @@ from __future__ import annotations
 import time
 
 from ansible.utils.display import Display
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.actions.polling import PollingAction
+
+from ..module_utils.base.resource import Object
+from ..plugin_utils.actions.polling import PollingAction
 
 LOOK = 3.0
 

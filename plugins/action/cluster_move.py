@@ -11,11 +11,12 @@ from pathlib import Path
 
 from ansible import context
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import UNCHANGED, Dialog
-from ansible_collections.cairn.hci.plugins.plugin_utils.runs.playbooks import play
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.courier import Courier
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.vms import NAME
+
+from ..module_utils.base.resource import Object, ResourceError
+from ..plugin_utils.bootstrap.dialog import UNCHANGED, Dialog
+from ..plugin_utils.runs.playbooks import play
+from ..plugin_utils.verbs.courier import Courier
+from ..plugin_utils.verbs.vms import NAME
 
 # The options of this run that the others get, too.
 SHARED = {

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.plugin_utils.actions.reported import ReportedAction
+from ..plugin_utils.actions.reported import ReportedAction
 
 
 class ActionModule(ReportedAction):

@@ -5,8 +5,8 @@
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.actions.confirmed import ConfirmedAction
+from ..module_utils.base.resource import Object
+from ..plugin_utils.actions.confirmed import ConfirmedAction
 
 
 class ActionModule(ConfirmedAction):

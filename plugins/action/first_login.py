@@ -13,11 +13,12 @@ from pathlib import Path
 from typing import Any
 
 from ansible import context
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import inventory_folder, laptop, login
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import UNCHANGED, Dialog, prompt, stop_at, tell
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.login import Denied, Login
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
+
+from ..module_utils.base.resource import Object, ResourceError
+from ..plugin_utils.bootstrap import inventory_folder, laptop, login
+from ..plugin_utils.bootstrap.dialog import UNCHANGED, Dialog, prompt, stop_at, tell
+from ..plugin_utils.bootstrap.login import Denied, Login
+from ..plugin_utils.common.schema import Problems, some
 
 LEAST = 3
 

@@ -6,9 +6,10 @@
 from __future__ import annotations
 
 from ansible.errors import AnsibleConnectionFailure
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.actions.patience import PatientAction
-from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
+
+from ..module_utils.base.resource import Object
+from ..plugin_utils.actions.patience import PatientAction
+from ..plugin_utils.runs import library
 
 # Ansible loads an action before it forks for each host, so the module's code is compiled once and not in every fork.
 library.entry_of("health_info")

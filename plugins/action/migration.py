@@ -10,10 +10,11 @@ import socket
 from contextlib import suppress
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import ownership
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.actions.library import LibraryAction
-from ansible_collections.cairn.hci.plugins.plugin_utils.runs import run_lock
+
+from ..module_utils.base.resource import Object
+from ..module_utils.cluster.pacemaker import ownership
+from ..plugin_utils.actions.library import LibraryAction
+from ..plugin_utils.runs import run_lock
 
 
 class ActionModule(LibraryAction):

@@ -16,10 +16,11 @@ from pathlib import Path
 from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cairn.hci.plugins.module_utils.calls import failure
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.actions.patience import PatientAction
-from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library, run_lock
+
+from ..module_utils.base.calls import failure
+from ..module_utils.base.resource import ResourceError
+from ..plugin_utils.actions.patience import PatientAction
+from ..plugin_utils.runs import library, run_lock
 
 # Ansible loads this file before it forks. Otherwise, each host's process would compile the module's code.
 ENTRY = library.entry_of("node_info")

@@ -5,14 +5,13 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 from ansible.plugins.action import ActionBase
-from ansible_collections.cairn.hci.plugins.module_utils import library
-from ansible_collections.cairn.hci.plugins.module_utils.node.versions import pack
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.actions.library import sendable
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals.tasks import remote_folder
+
+from ..module_utils.base import library
+from ..module_utils.base.resource import Object
+from ..module_utils.engines.node.versions import pack
+from ..plugin_utils.actions.library import sendable
+from ..plugin_utils.internals.tasks import remote_folder
 
 
 class ActionModule(ActionBase):
@@ -21,7 +20,7 @@ class ActionModule(ActionBase):
     def run(self, tmp: str | None = None, task_vars: Object | None = None) -> Object:
         """Return the module's result."""
         result: Object = super().run(tmp, task_vars)
-        code = "" if self._task.check_mode else pack(Path(library.__file__).parent)
+        code = "" if self._task.check_mode else pack(library.FOLDER)
         options = {"digest": library.digest(), "code": code}
         result |= self._execute_module(sendable("node_library"), options, task_vars=task_vars)
         self._remove_tmp_path(remote_folder(self._connection))

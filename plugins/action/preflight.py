@@ -12,18 +12,19 @@ from typing import Any
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
-from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem, record_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.playbook_names import as_called
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.specs import schema
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import pool_addresses
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals.quick_hostvars import quick
-from ansible_collections.cairn.hci.plugins.plugin_utils.planning import preflight
-from ansible_collections.cairn.hci.plugins.plugin_utils.read import reader
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables
-from ansible_collections.cairn.hci.plugins.plugin_utils.reports import plan_text
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import comma_separated
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import SHRINKS
+
+from ..module_utils.base.problem import Problem, record_of
+from ..plugin_utils.common.playbook_names import as_called
+from ..plugin_utils.common.schema import Problems
+from ..plugin_utils.common.specs import schema
+from ..plugin_utils.guest_networks import pool_addresses
+from ..plugin_utils.internals.quick_hostvars import quick
+from ..plugin_utils.planning import preflight
+from ..plugin_utils.read import reader
+from ..plugin_utils.read.host_variables import HostVariables
+from ..plugin_utils.reports import plan_text
+from ..plugin_utils.verbs.run import comma_separated
+from ..plugin_utils.vm.disks import SHRINKS
 
 ANSWER = "_preflight_node"
 LOGIN = "_preflight_bmc"

@@ -9,22 +9,16 @@ import os
 from functools import partial
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import (
-    inventory_folder,
-    laptop,
-    mirrored,
-    overview,
-    proposal,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import UNCHANGED, Dialog, prompt, stop_at, tell
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.mirrored import CEPH, MIRRORED
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.passthrough import Offer
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import NewServer, bridge_name
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import attempt
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.planning import controller
+from ..module_utils.base.resource import Object, ResourceError
+from ..plugin_utils.bootstrap import inventory_folder, laptop, mirrored, overview, proposal
+from ..plugin_utils.bootstrap.dialog import UNCHANGED, Dialog, prompt, stop_at, tell
+from ..plugin_utils.bootstrap.mirrored import CEPH, MIRRORED
+from ..plugin_utils.bootstrap.passthrough import Offer
+from ..plugin_utils.bootstrap.wiring import NewServer, bridge_name
+from ..plugin_utils.cluster.inventory import attempt
+from ..plugin_utils.common import ip
+from ..plugin_utils.common.schema import Problems, some
+from ..plugin_utils.planning import controller
 
 UNATTENDED = "-e confirm=true"
 QUESTION = 'Type "yes" to do this, "edit" to change the inventory first, or another address for the manager.'

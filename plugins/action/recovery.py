@@ -12,12 +12,12 @@ from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.module_utils.formats import understood
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import copies, inventory_folder, laptop, login
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import UNCHANGED, Dialog, prompt, stop_at, tell
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.login import Denied, Login
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
+from ..module_utils.base.formats import understood
+from ..module_utils.base.resource import Object, ResourceError
+from ..plugin_utils.bootstrap import copies, inventory_folder, laptop, login
+from ..plugin_utils.bootstrap.dialog import UNCHANGED, Dialog, prompt, stop_at, tell
+from ..plugin_utils.bootstrap.login import Denied, Login
+from ..plugin_utils.common.schema import Problems, some
 
 AUTHORIZE = 'read -r key; grep -qxF "$key" .ssh/authorized_keys || printf "\\n%s\\n" "$key" >> .ssh/authorized_keys'
 

@@ -13,19 +13,20 @@ from typing import Any
 from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import FAILED, failures, from_error
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.steps import STEPS
-from ansible_collections.cairn.hci.plugins.module_utils.tiny import mark
-from ansible_collections.cairn.hci.plugins.module_utils.units import natural
-from ansible_collections.cairn.hci.plugins.plugin_utils.actions.library import sendable
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.playbook_names import as_called
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.planning import controller
-from ansible_collections.cairn.hci.plugins.plugin_utils.read import reader
-from ansible_collections.cairn.hci.plugins.plugin_utils.selftest import judge, report
-from ansible_collections.cairn.hci.plugins.plugin_utils.selftest.plan import Request, make_plan, refusals
+
+from ..module_utils.base.resource import Object, ResourceError
+from ..module_utils.base.units import natural
+from ..module_utils.engines.tiny import mark
+from ..module_utils.programs.selftest.results import FAILED, failures, from_error
+from ..module_utils.programs.selftest.steps import STEPS
+from ..plugin_utils.actions.library import sendable
+from ..plugin_utils.cluster.inventory import Inventory
+from ..plugin_utils.common.playbook_names import as_called
+from ..plugin_utils.common.schema import Problems
+from ..plugin_utils.planning import controller
+from ..plugin_utils.read import reader
+from ..plugin_utils.selftest import judge, report
+from ..plugin_utils.selftest.plan import Request, make_plan, refusals
 
 
 class ActionModule(ActionBase):

@@ -9,12 +9,13 @@ import time
 
 from ansible.module_utils.common.validation import check_type_list
 from ansible.utils.display import Display
-from ansible_collections.cairn.hci.plugins.module_utils.calls import failure
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import progress
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.scope import Scope
-from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Refusal
-from ansible_collections.cairn.hci.plugins.plugin_utils.actions.polling import PollingAction
+
+from ..module_utils.base.calls import failure
+from ..module_utils.base.problem import Problem
+from ..module_utils.base.resource import Object, Refusal
+from ..module_utils.cluster.pacemaker import progress
+from ..module_utils.cluster.pacemaker.scope import Scope
+from ..plugin_utils.actions.polling import PollingAction
 
 LOOK = 2.0
 

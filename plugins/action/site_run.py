@@ -7,10 +7,10 @@ from __future__ import annotations
 
 import json
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import Dialog
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.nodes import CLOCKS
-from ansible_collections.cairn.hci.plugins.plugin_utils.runs.playbooks import play
+from ..module_utils.base.resource import Object, ResourceError
+from ..plugin_utils.bootstrap.dialog import Dialog
+from ..plugin_utils.cluster.nodes import CLOCKS
+from ..plugin_utils.runs.playbooks import play
 
 
 class ActionModule(Dialog):

@@ -6,9 +6,10 @@
 from __future__ import annotations
 
 from ansible.plugins.action import ActionBase
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import silence
-from ansible_collections.cairn.hci.plugins.plugin_utils.reports.overview import overview
+
+from ..module_utils.base.resource import Object
+from ..plugin_utils.common import silence
+from ..plugin_utils.reports.overview import overview
 
 
 class ActionModule(ActionBase):

@@ -5,10 +5,10 @@
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.module_utils.calls import failure
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.actions.library import LibraryAction
-from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
+from ..module_utils.base.calls import failure
+from ..module_utils.base.resource import Object, ResourceError
+from ..plugin_utils.actions.library import LibraryAction
+from ..plugin_utils.runs import library
 
 
 class ActionModule(LibraryAction):

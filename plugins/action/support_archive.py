@@ -13,15 +13,16 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.support.masking import Mask
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.specs import schema
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import manager_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.read import inventory_sources
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables, plain
-from ansible_collections.cairn.hci.plugins.plugin_utils.support import controller
-from ansible_collections.cairn.hci.plugins.plugin_utils.support.report import WARNING, Report
-from ansible_collections.cairn.hci.plugins.plugin_utils.support.variables import Variables
+
+from ..module_utils.base.resource import Object
+from ..module_utils.verbs.support.masking import Mask
+from ..plugin_utils.common.specs import schema
+from ..plugin_utils.internals.inventory import manager_of
+from ..plugin_utils.read import inventory_sources
+from ..plugin_utils.read.host_variables import HostVariables, plain
+from ..plugin_utils.support import controller
+from ..plugin_utils.support.report import WARNING, Report
+from ..plugin_utils.support.variables import Variables
 
 
 def left(hostvars: Mapping[str, Any], host: str, name: str) -> Any:

@@ -8,14 +8,15 @@ from __future__ import annotations
 from typing import Any
 
 from ansible.plugins.action import ActionBase
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.leases import complete_addresses
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.trace import Trace, follow
-from ansible_collections.cairn.hci.plugins.plugin_utils.planning import controller
-from ansible_collections.cairn.hci.plugins.plugin_utils.read import reader
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import node_facts
+
+from ..module_utils.base.resource import ResourceError
+from ..plugin_utils.cluster.inventory import Inventory
+from ..plugin_utils.common.schema import Problems
+from ..plugin_utils.guest_networks.leases import complete_addresses
+from ..plugin_utils.guest_networks.trace import Trace, follow
+from ..plugin_utils.planning import controller
+from ..plugin_utils.read import reader
+from ..plugin_utils.read.host_variables import node_facts
 
 # A new connection in each of the switches and routers on the way.
 NEW = 6 * ("--ct=new",)

@@ -8,12 +8,13 @@ from __future__ import annotations
 from typing import Any
 
 from ansible.plugins.action import ActionBase
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import manager_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import plain
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.inventory_sources import unread
-from ansible_collections.cairn.hci.plugins.plugin_utils.runs.ansible_settings import advise
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.checks import decide
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.context import run_of
+
+from ..plugin_utils.internals.inventory import manager_of
+from ..plugin_utils.read.host_variables import plain
+from ..plugin_utils.read.inventory_sources import unread
+from ..plugin_utils.runs.ansible_settings import advise
+from ..plugin_utils.verbs.checks import decide
+from ..plugin_utils.verbs.context import run_of
 
 
 class ActionModule(ActionBase):

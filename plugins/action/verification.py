@@ -10,14 +10,15 @@ from dataclasses import replace
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
-from ansible_collections.cairn.hci.plugins.module_utils.certificates import now
-from ansible_collections.cairn.hci.plugins.module_utils.health.cluster import judge, unprotected
-from ansible_collections.cairn.hci.plugins.module_utils.health.pools import pool_problems, seen_pools
-from ansible_collections.cairn.hci.plugins.module_utils.problem import NOTICE
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.playbook_names import as_called
-from ansible_collections.cairn.hci.plugins.plugin_utils.reports.overview import update_problems, verified
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.steps import within
+
+from ..module_utils.base.certificates import now
+from ..module_utils.base.problem import NOTICE
+from ..module_utils.base.resource import Object
+from ..module_utils.cluster.health.cluster import judge, unprotected
+from ..module_utils.cluster.health.pools import pool_problems, seen_pools
+from ..plugin_utils.common.playbook_names import as_called
+from ..plugin_utils.reports.overview import update_problems, verified
+from ..plugin_utils.vm.steps import within
 
 
 class ActionModule(ActionBase):

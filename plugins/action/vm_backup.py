@@ -8,10 +8,11 @@ from __future__ import annotations
 import time
 
 from ansible.utils.display import Display
-from ansible_collections.cairn.hci.plugins.module_utils.backup.request import line_of
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.verbs.backups import WAIT_SECONDS, Following
-from ansible_collections.cairn.hci.plugins.plugin_utils.actions.polling import PollingAction
+
+from ..module_utils.base.resource import Object
+from ..module_utils.verbs.backup.request import line_of
+from ..module_utils.verbs.backups import WAIT_SECONDS, Following
+from ..plugin_utils.actions.polling import PollingAction
 
 LOOK = 2.0
 # Percent between two lines about the same VM.

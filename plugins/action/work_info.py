@@ -9,13 +9,14 @@ from collections.abc import Sequence
 from importlib import import_module
 
 from ansible.utils.display import Display
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.actions.library import LibraryAction
-from ansible_collections.cairn.hci.plugins.plugin_utils.actions.patience import NoAnswer, patience
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import remember_hosts
-from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
-from ansible_collections.cairn.hci.plugins.plugin_utils.work.parts import Part, parts_of, with_work
-from ansible_collections.cairn.hci.plugins.plugin_utils.work.rehearsal import ROOT, Rehearsal
+
+from ..module_utils.base.resource import Object
+from ..plugin_utils.actions.library import LibraryAction
+from ..plugin_utils.actions.patience import NoAnswer, patience
+from ..plugin_utils.internals.inventory import remember_hosts
+from ..plugin_utils.runs import library
+from ..plugin_utils.work.parts import Part, parts_of, with_work
+from ..plugin_utils.work.rehearsal import ROOT, Rehearsal
 
 # After this time, all roles run: they repair what hangs.
 SECONDS = 60

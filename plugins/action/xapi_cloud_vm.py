@@ -5,9 +5,9 @@
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.xcp import vms
-from ansible_collections.cairn.hci.plugins.plugin_utils.xcp.step import Step, checked
+from ..module_utils.base.resource import Object
+from ..plugin_utils.xcp import vms
+from ..plugin_utils.xcp.step import Step, checked
 
 
 class ActionModule(Step):

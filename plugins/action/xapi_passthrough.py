@@ -5,8 +5,8 @@
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.plugin_utils.xcp import passthrough
-from ansible_collections.cairn.hci.plugins.plugin_utils.xcp.step import Step
+from ..plugin_utils.xcp import passthrough
+from ..plugin_utils.xcp.step import Step
 
 
 class ActionModule(Step):

@@ -5,8 +5,8 @@
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.plugin_utils.xcp import repository
-from ansible_collections.cairn.hci.plugins.plugin_utils.xcp.step import Step
+from ..plugin_utils.xcp import repository
+from ..plugin_utils.xcp.step import Step
 
 
 class ActionModule(Step):

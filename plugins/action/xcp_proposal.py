@@ -9,15 +9,15 @@ from contextlib import closing
 from ipaddress import IPv4Address
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.module_utils.image.xapi import digits_of, fingerprint_of
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import inventory_folder, laptop
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import UNCHANGED, Dialog, prompt, stop_at, tell
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import CUT_AT_SPACE, LOOSE_WORDS
-from ansible_collections.cairn.hci.plugins.plugin_utils.xcp import client, dom0, facts, image, inventory, plan, trust
-from ansible_collections.cairn.hci.plugins.plugin_utils.xcp.step import checked
+from ..module_utils.base.resource import Object, ResourceError
+from ..module_utils.engines.image.xapi import digits_of, fingerprint_of
+from ..plugin_utils.bootstrap import inventory_folder, laptop
+from ..plugin_utils.bootstrap.dialog import UNCHANGED, Dialog, prompt, stop_at, tell
+from ..plugin_utils.common import ip
+from ..plugin_utils.common.schema import Problems, some
+from ..plugin_utils.verbs.run import CUT_AT_SPACE, LOOSE_WORDS
+from ..plugin_utils.xcp import client, dom0, facts, image, inventory, plan, trust
+from ..plugin_utils.xcp.step import checked
 
 LISTS = ("servers", "fingerprint", "addresses", "controllers")
 OPTIONS = {

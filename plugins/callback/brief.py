@@ -28,8 +28,9 @@ from typing import Any
 
 from ansible.playbook.task_include import TaskInclude
 from ansible.plugins.callback.default import CallbackModule as Default
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.playbook_names import as_called
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals.tasks import show_warnings
+
+from ..plugin_utils.common.playbook_names import as_called
+from ..plugin_utils.internals.tasks import show_warnings
 
 
 def _renamed(message: Any) -> Any:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Use as C(cairn.hci._ceph), with C(module_utils.ceph.connection.CONNECTION) in the argument spec."""
+    """Use as C(cairn.hci._ceph), with C(module_utils.engines.ceph.connection.CONNECTION) in the argument spec."""
 
     DOCUMENTATION = r"""
 options:

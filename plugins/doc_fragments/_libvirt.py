@@ -7,7 +7,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Use as C(cairn.hci._libvirt), with C(module_utils.libvirt.connection.CONNECTION) in the argument spec."""
+    """Use as C(cairn.hci._libvirt), with C(module_utils.engines.libvirt.connection.CONNECTION) in the argument spec."""
 
     DOCUMENTATION = r"""
 options:

@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.receivers import receivers
+from ..module_utils.base.resource import Object
+from ..plugin_utils.cluster.receivers import receivers
 
 
 def alert_receivers(variables: Object) -> list[Object]:

@@ -9,8 +9,9 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from ansible.errors import AnsibleFilterError
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import foreign, foreign_notes
+
+from ..module_utils.base.resource import ResourceError
+from ..plugin_utils.vm import foreign, foreign_notes
 
 
 def explaining(function: Callable[..., Any]) -> Callable[..., Any]:

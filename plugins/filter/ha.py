@@ -10,12 +10,12 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.config_file import text_digest
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import Wanted, name_of
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import cluster_elements
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.services.cib import GATEWAYS, gateway_elements
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import PASSWORD_SCRIPT
+from ..module_utils.base.config_file import text_digest
+from ..module_utils.base.resource import Object
+from ..module_utils.cluster.pacemaker.cib import Wanted, name_of
+from ..module_utils.cluster.pacemaker.cib_cluster import cluster_elements
+from ..module_utils.cluster.services.cib import GATEWAYS, gateway_elements
+from ..plugin_utils.ha.plan import PASSWORD_SCRIPT
 
 
 def cib_elements(ha: Object) -> list[Object]:

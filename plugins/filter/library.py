@@ -9,8 +9,8 @@ from collections.abc import Callable
 from functools import cache
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils import library
-from ansible_collections.cairn.hci.plugins.plugin_utils.runs.programs import launcher
+from ..module_utils.base import library
+from ..plugin_utils.runs.programs import launcher
 
 own_digest = cache(library.digest)
 

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable
 from pathlib import PurePosixPath
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.keyring import keyring_secrets
+from ..module_utils.engines.ceph.keyring import keyring_secrets
 
 # A virtual machine that was started at the same moment may have either key.
 MARGIN = 10

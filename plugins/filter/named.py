@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import comma_separated
+from ..plugin_utils.verbs.run import comma_separated
 
 
 def named(

@@ -10,21 +10,22 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.cairn.hci.plugins.module_utils.benchmark.verdict import figure_text
-from ansible_collections.cairn.hci.plugins.module_utils.health.pools import seen_pools
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import human, natural, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.reserve import advised_reserve, overcommitted
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.planning import controller
-from ansible_collections.cairn.hci.plugins.plugin_utils.planning.room import room_for_vms
-from ansible_collections.cairn.hci.plugins.plugin_utils.read import reader
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import node_facts
-from ansible_collections.cairn.hci.plugins.plugin_utils.reports.status import table
-from ansible_collections.cairn.hci.plugins.plugin_utils.services.plan import service_memory
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.backup import restic_memory
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.candidates import needs_of
+
+from ..module_utils.base.resource import Object
+from ..module_utils.base.units import human, natural, parse_size
+from ..module_utils.cluster.health.pools import seen_pools
+from ..module_utils.verbs.benchmark.verdict import figure_text
+from ..plugin_utils.capacity.reserve import advised_reserve, overcommitted
+from ..plugin_utils.cluster.inventory import Inventory, Machine
+from ..plugin_utils.common.schema import Problems, some
+from ..plugin_utils.planning import controller
+from ..plugin_utils.planning.room import room_for_vms
+from ..plugin_utils.read import reader
+from ..plugin_utils.read.host_variables import node_facts
+from ..plugin_utils.reports.status import table
+from ..plugin_utils.services.plan import service_memory
+from ..plugin_utils.vm.backup import restic_memory
+from ..plugin_utils.vm.candidates import needs_of
 
 LARGEST = 10
 USAGE = ("VCPUS", "MEMORY", "DISKS", "WRITTEN", "SNAPSHOTS", "PER MONTH")

@@ -8,13 +8,13 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import human
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import silence
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import node_facts
-from ansible_collections.cairn.hci.plugins.plugin_utils.reports.overview import overview, verified
-from ansible_collections.cairn.hci.plugins.plugin_utils.reports.status import table
+from ..module_utils.base.resource import Object
+from ..module_utils.base.units import human
+from ..plugin_utils.common import silence
+from ..plugin_utils.common.schema import some
+from ..plugin_utils.read.host_variables import node_facts
+from ..plugin_utils.reports.overview import overview, verified
+from ..plugin_utils.reports.status import table
 
 
 def status_table(

@@ -13,17 +13,18 @@ from functools import partial
 from typing import Any
 
 import yaml
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUTDOWN_TIMEOUT
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import Plan
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.pinned_keys import ssh_options
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.way import NODES, through
-from ansible_collections.cairn.hci.plugins.plugin_utils.reports.effects import all_expiring, vm_effects
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.cloud_init import PRIVATE, merge_documents
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import is_harmless
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import SEED
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.steps import Steps, limited, without
+
+from ..module_utils.base.resource import Object
+from ..module_utils.engines.libvirt.spec import SHUTDOWN_TIMEOUT
+from ..plugin_utils.cluster.plan_types import Plan
+from ..plugin_utils.common.pinned_keys import ssh_options
+from ..plugin_utils.read.host_variables import HostVariables
+from ..plugin_utils.read.way import NODES, through
+from ..plugin_utils.reports.effects import all_expiring, vm_effects
+from ..plugin_utils.vm.cloud_init import PRIVATE, merge_documents
+from ..plugin_utils.vm.options import is_harmless
+from ..plugin_utils.vm.plan import SEED
+from ..plugin_utils.vm.steps import Steps, limited, without
 
 # The images at the time of a backup: the inventory may have newer ones of the same names, and both can't be right.
 OLD = {"vm_from", "vm_images", "vm_reuse_disks"}

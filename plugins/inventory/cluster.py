@@ -71,7 +71,8 @@ from urllib.error import HTTPError
 from ansible.errors import AnsibleParserError
 from ansible.module_utils.urls import open_url
 from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructable
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.way import THROUGH_NODES
+
+from ..plugin_utils.read.way import THROUGH_NODES
 
 NAMES = tuple(f"cluster.{extension}" for extension in ("yml", "yaml"))
 

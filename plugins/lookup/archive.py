@@ -61,7 +61,8 @@ from typing import Any
 
 from ansible import constants
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import archive
+
+from ..plugin_utils.common import archive
 
 
 def read(files: dict[str, Path], for_git: bool) -> dict[str, bytes]:

@@ -31,7 +31,8 @@ _raw:
 from typing import Any
 
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.cairn.hci.plugins.module_utils.node.bmc_user import password
+
+from ..module_utils.engines.node.bmc_user import password
 
 
 class LookupModule(LookupBase):

@@ -53,9 +53,10 @@ from typing import Any
 
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.specs import schema_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.checked import checked
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables
+
+from ..plugin_utils.common.specs import schema_of
+from ..plugin_utils.read.checked import checked
+from ..plugin_utils.read.host_variables import HostVariables
 
 
 class LookupModule(LookupBase):

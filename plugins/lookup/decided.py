@@ -42,10 +42,11 @@ _raw:
 from typing import Any
 
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import awx_job
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.context import run_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.start import reporters, start
+
+from ..plugin_utils.bootstrap import awx_job
+from ..plugin_utils.verbs.context import run_of
+from ..plugin_utils.verbs.run import Run
+from ..plugin_utils.verbs.start import reporters, start
 
 
 def registered(run: Run, name: str, key: str) -> Any:

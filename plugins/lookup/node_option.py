@@ -54,10 +54,11 @@ from typing import Any
 
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import declares_ceph
-from ansible_collections.cairn.hci.plugins.plugin_utils.read import bmc_pins, node_options
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.checked import checked
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables
+
+from ..plugin_utils.cluster.store import declares_ceph
+from ..plugin_utils.read import bmc_pins, node_options
+from ..plugin_utils.read.checked import checked
+from ..plugin_utils.read.host_variables import HostVariables
 
 
 class LookupModule(LookupBase):

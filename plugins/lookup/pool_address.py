@@ -37,7 +37,8 @@ _raw:
 from typing import Any
 
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.pool_addresses import records
+
+from ..plugin_utils.guest_networks.pool_addresses import records
 
 
 class LookupModule(LookupBase):

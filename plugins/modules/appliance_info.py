@@ -62,9 +62,9 @@ machine:
     nics: [{mac: "00:50:56:01:02:03", network: VM Network}]
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.image.appliance import read_machine
-from ansible_collections.cairn.hci.plugins.module_utils.image.format import FORMATS
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_query
+from ..module_utils.base.module import run_query
+from ..module_utils.engines.image.appliance import read_machine
+from ..module_utils.engines.image.format import FORMATS
 
 OPTIONS = {
     "path": {"type": "path", "required": True},

@@ -82,9 +82,10 @@ balance:
 """
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cairn.hci.plugins.module_utils.calls import failure
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.balance import plan_balance
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+
+from ..module_utils.base.calls import failure
+from ..module_utils.base.resource import ResourceError
+from ..module_utils.cluster.pacemaker.balance import plan_balance
 
 NUMBERS = {
     "tolerance": {"type": "float", "default": 5},

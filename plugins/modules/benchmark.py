@@ -89,9 +89,9 @@ benchmark:
           latency: {now: 0.0004, earlier: null, peers: 0.0004, slow: false}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.benchmark.run import run_benchmark
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_function
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION
+from ..module_utils.base.module import run_function
+from ..module_utils.engines.store.opener import CONNECTION
+from ..module_utils.verbs.benchmark.run import run_benchmark
 
 OPTIONS = {
     "probes": {"type": "dict", "default": {}},

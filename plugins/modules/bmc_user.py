@@ -76,8 +76,8 @@ bmc_users:
        state: present, changed: true}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
-from ansible_collections.cairn.hci.plugins.module_utils.node.bmc_user import BmcUsers
+from ..module_utils.base.module import run_module
+from ..module_utils.engines.node.bmc_user import BmcUsers
 
 OPTIONS = {
     "name": {"type": "str", "required": True},

@@ -303,8 +303,8 @@ rolled_back:
   type: bool
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
-from ansible_collections.cairn.hci.plugins.module_utils.network.links import COMMON, OPTIONS, Bridge
+from ..module_utils.base.module import run_module
+from ..module_utils.engines.network.links import COMMON, OPTIONS, Bridge
 
 
 def main() -> None:

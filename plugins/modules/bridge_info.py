@@ -40,9 +40,9 @@ bridges:
     - {name: lan, type: bridge, ports: [eno1], guests: [vnet0], mtu: 1500, addresses: [192.0.2.11/24]}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_info
-from ansible_collections.cairn.hci.plugins.module_utils.network import bridge, guard
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource
+from ..module_utils.base.module import run_info
+from ..module_utils.base.resource import Object, Resource
+from ..module_utils.engines.network import bridge, guard
 
 
 class Bridges(Resource):

@@ -34,9 +34,9 @@ survey:
   type: dict
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.adoption.survey import survey
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_query
+from ..module_utils.base.module import run_query
+from ..module_utils.engines.ceph.connection import CONNECTION
+from ..module_utils.verbs.adoption.survey import survey
 
 
 def main() -> None:

@@ -64,9 +64,9 @@ sections:
     - {name: osd, options: {osd_memory_target: "4294967296"}}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.config import OPTIONS, CephConfig
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
+from ..module_utils.base.module import managing, run
+from ..module_utils.engines.ceph.config import OPTIONS, CephConfig
+from ..module_utils.engines.ceph.connection import CONNECTION
 
 ENTRY = managing(CephConfig, OPTIONS, CONNECTION)
 

@@ -60,9 +60,9 @@ flags:
     - {name: noout, node: node2, state: present, changed: true}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.flag import CephFlags
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
+from ..module_utils.base.module import run_module
+from ..module_utils.engines.ceph.connection import CONNECTION
+from ..module_utils.engines.ceph.flag import CephFlags
 
 NAMES = [
     *("noup", "nodown", "noin", "noout", "nobackfill", "norebalance", "norecover", "noscrub", "nodeep-scrub"),

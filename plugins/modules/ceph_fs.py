@@ -64,9 +64,9 @@ file_systems:
     - {name: shares, power: running, standbys: 1, state: present, changed: true}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
-from ansible_collections.cairn.hci.plugins.module_utils.services.file_system import CephFileSystem
+from ..module_utils.base.module import run_module
+from ..module_utils.cluster.services.file_system import CephFileSystem
+from ..module_utils.engines.ceph.connection import CONNECTION
 
 OPTIONS = {
     "name": {"type": "str", "required": True},

@@ -66,9 +66,9 @@ ceph:
     backups: {problems: [], faults: [], vms: [db1, web1]}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.look.ceph import query_ceph
-from ansible_collections.cairn.hci.plugins.module_utils.module import asking, run
+from ..module_utils.base.module import asking, run
+from ..module_utils.cluster.state.ceph import query_ceph
+from ..module_utils.engines.ceph.connection import CONNECTION
 
 OPTIONS = {
     "wait": {"type": "int", "default": 0},

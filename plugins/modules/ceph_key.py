@@ -104,9 +104,9 @@ ceph_keys:
       old_secret: null
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.key import OPTIONS, CephKey
-from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
+from ..module_utils.base.module import managing, run
+from ..module_utils.engines.ceph.connection import CONNECTION
+from ..module_utils.engines.ceph.key import OPTIONS, CephKey
 
 ENTRY = managing(CephKey, OPTIONS, {**CONNECTION, "with_secret": {"type": "bool", "default": False, "no_log": False}})
 

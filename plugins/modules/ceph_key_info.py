@@ -45,9 +45,9 @@ ceph_keys:
     - {name: client.libvirt, caps: {mon: profile rbd, osd: profile rbd pool=vms}, file: null}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.key import CephKey
-from ansible_collections.cairn.hci.plugins.module_utils.module import listing, run
+from ..module_utils.base.module import listing, run
+from ..module_utils.engines.ceph.connection import CONNECTION
+from ..module_utils.engines.ceph.key import CephKey
 
 ENTRY = listing(CephKey, {**CONNECTION, "with_secret": {"type": "bool", "default": False, "no_log": False}})
 

@@ -54,9 +54,9 @@ locations:
     - {name: node1, domain: east, classes: [ssd], changed: true}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.crush import CephLocation
-from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
+from ..module_utils.base.module import managing, run
+from ..module_utils.engines.ceph.connection import CONNECTION
+from ..module_utils.engines.ceph.crush import CephLocation
 
 OPTIONS = {"name": {"type": "str", "required": True}, "domain": {"type": "str", "required": True}}
 ENTRY = managing(CephLocation, OPTIONS, CONNECTION)

@@ -83,8 +83,8 @@ mgrs:
       running: true
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.mgr import COMMON, OPTIONS, CephMgr
-from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
+from ..module_utils.base.module import managing, run
+from ..module_utils.engines.ceph.mgr import COMMON, OPTIONS, CephMgr
 
 ENTRY = managing(CephMgr, OPTIONS, COMMON)
 

@@ -75,9 +75,9 @@ mirrors:
     - {name: vms, site: east, peer: west, monitors: [10.20.0.11], trusted: true, state: present, changed: true}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.mirror.link import OPTIONS, CephMirrors
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
+from ..module_utils.base.module import run_module
+from ..module_utils.engines.ceph.connection import CONNECTION
+from ..module_utils.verbs.second_cluster.link import OPTIONS, CephMirrors
 
 
 def main() -> None:

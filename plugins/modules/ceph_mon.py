@@ -124,8 +124,8 @@ mons:
       quorum: [node1, node2, node3]
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.mon import CephMon
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
+from ..module_utils.base.module import run_module
+from ..module_utils.engines.ceph.mon import CephMon
 
 MEMBER = {"name": {"type": "str", "required": True}, "address": {"type": "str", "required": True}}
 OPTIONS = {

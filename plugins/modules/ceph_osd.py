@@ -168,9 +168,9 @@ osds:
       db: false
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import BOOTSTRAP
-from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
-from ansible_collections.cairn.hci.plugins.module_utils.osd.device import CephOsd
+from ..module_utils.base.module import managing, run
+from ..module_utils.engines.ceph.connection import BOOTSTRAP
+from ..module_utils.engines.osd.device import CephOsd
 
 FILTER = {
     "type": {"type": "str", "choices": ["nvme", "ssd", "hdd"]},

@@ -93,9 +93,9 @@ daemons:
     - {id: 3, running: false, enabled: true, data: [/dev/nvme0n1], state: present, changed: true}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import BOOTSTRAP
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
-from ansible_collections.cairn.hci.plugins.module_utils.osd.daemon import CephOsdDaemon
+from ..module_utils.base.module import run_module
+from ..module_utils.engines.ceph.connection import BOOTSTRAP
+from ..module_utils.engines.osd.daemon import CephOsdDaemon
 
 OPTIONS = {
     "id": {"type": "int", "required": True},

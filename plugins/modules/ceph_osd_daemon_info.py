@@ -51,9 +51,9 @@ daemons:
       encrypted: false
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import BOOTSTRAP
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_info
-from ansible_collections.cairn.hci.plugins.module_utils.osd.daemon import CephOsdDaemon
+from ..module_utils.base.module import run_info
+from ..module_utils.engines.ceph.connection import BOOTSTRAP
+from ..module_utils.engines.osd.daemon import CephOsdDaemon
 
 
 def main() -> None:

@@ -81,9 +81,9 @@ osds:
     - {id: 3, host: node1, up: true, in: false, groups: 33, safe: false, state: present, changed: true}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
-from ansible_collections.cairn.hci.plugins.module_utils.osd.map import CephOsdMap
+from ..module_utils.base.module import run_module
+from ..module_utils.engines.ceph.connection import CONNECTION
+from ..module_utils.engines.osd.map import CephOsdMap
 
 OPTIONS = {
     "id": {"type": "int", "required": True},

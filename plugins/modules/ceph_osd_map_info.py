@@ -64,9 +64,9 @@ osds:
       obstacle: null
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_info
-from ansible_collections.cairn.hci.plugins.module_utils.osd.map import CephOsdMap
+from ..module_utils.base.module import run_info
+from ..module_utils.engines.ceph.connection import CONNECTION
+from ..module_utils.engines.osd.map import CephOsdMap
 
 
 def main() -> None:

@@ -139,9 +139,9 @@ pools:
       application: rbd
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.pool import OPTIONS, CephPool
-from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
+from ..module_utils.base.module import managing, run
+from ..module_utils.engines.ceph.connection import CONNECTION
+from ..module_utils.engines.ceph.pool import OPTIONS, CephPool
 
 ENTRY = managing(CephPool, OPTIONS, CONNECTION)
 

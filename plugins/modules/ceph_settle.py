@@ -61,11 +61,11 @@ shown:
   sample: ["osd.3: 12 placement groups left, 8.4 % of the data is misplaced (after 31 s)"]
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph import progress
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION, Cluster
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_query
-from ansible_collections.cairn.hci.plugins.module_utils.osd import map as osd_map
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ..module_utils.base.module import run_query
+from ..module_utils.base.resource import Object
+from ..module_utils.engines.ceph import progress
+from ..module_utils.engines.ceph.connection import CONNECTION, Cluster
+from ..module_utils.engines.osd import map as osd_map
 
 OPTIONS = {
     "empty": {"type": "list", "elements": "int", "default": []},

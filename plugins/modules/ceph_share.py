@@ -61,9 +61,9 @@ shares:
     - {name: media, namespace: media, quota: 1073741824, entries: 0, state: present, changed: true}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
-from ansible_collections.cairn.hci.plugins.module_utils.services.share import CephShare
+from ..module_utils.base.module import run_module
+from ..module_utils.cluster.services.share import CephShare
+from ..module_utils.engines.ceph.connection import CONNECTION
 
 OPTIONS = {
     "name": {"type": "str", "required": True},

@@ -87,8 +87,8 @@ elements:
       changed: true
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_element import CibElements
+from ..module_utils.base.module import managing, run
+from ..module_utils.cluster.pacemaker.cib_element import CibElements
 
 SECTIONS = [
     *("crm_config", "nodes", "resources", "constraints", "fencing-topology", "rsc_defaults", "op_defaults"),

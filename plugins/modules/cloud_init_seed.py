@@ -117,10 +117,10 @@ seeds:
       changed: true
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
-from ansible_collections.cairn.hci.plugins.module_utils.pools.seeds import Seeds
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ..module_utils.base.module import managing, run
+from ..module_utils.base.resource import Object
+from ..module_utils.cluster.volumes.seeds import Seeds
+from ..module_utils.engines.ceph.connection import CONNECTION
 
 OPTIONS: Object = {
     "name": {"type": "str", "required": True},

@@ -114,9 +114,9 @@ nodes:
     - {name: node2, availability: drained, vms: [web1], returning_vms: [db1, web1], changed: true}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.node import ClusterNodes
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION
+from ..module_utils.base.module import run_module
+from ..module_utils.cluster.pacemaker.node import ClusterNodes
+from ..module_utils.engines.store.opener import CONNECTION
 
 OPTIONS = {
     "name": {"type": "str", "required": True},

@@ -53,8 +53,8 @@ nodes:
       attributes: {cairn-domain: rack1}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_info
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.node import ClusterNodes
+from ..module_utils.base.module import run_info
+from ..module_utils.cluster.pacemaker.node import ClusterNodes
 
 
 def main() -> None:

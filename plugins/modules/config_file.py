@@ -93,8 +93,8 @@ files:
     - {path: /etc/libvirt/libvirtd.conf, mode: "0644", owner: root, group: root, state: present, changed: true}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.config_file import OPTIONS, ConfigFile
-from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
+from ..module_utils.base.config_file import OPTIONS, ConfigFile
+from ..module_utils.base.module import managing, run
 
 ENTRY = managing(ConfigFile, OPTIONS)
 

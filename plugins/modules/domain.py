@@ -98,10 +98,10 @@ domains:
       sample: [cpu_model, disks.data.cache]
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.domain import Domains
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import AUTOSTART, DOMAIN, RETURNED, STORAGE
-from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
+from ..module_utils.base.module import managing, run
+from ..module_utils.cluster.vms.domain import Domains
+from ..module_utils.engines.libvirt.connection import CONNECTION
+from ..module_utils.engines.libvirt.spec import AUTOSTART, DOMAIN, RETURNED, STORAGE
 
 OPTIONS = DOMAIN | AUTOSTART | RETURNED
 ENTRY = managing(Domains, OPTIONS, CONNECTION | STORAGE)

@@ -71,9 +71,9 @@ domains:
       returned: with O(xml)
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.domain import Domains
-from ansible_collections.cairn.hci.plugins.module_utils.module import listing, run
+from ..module_utils.base.module import listing, run
+from ..module_utils.cluster.vms.domain import Domains
+from ..module_utils.engines.libvirt.connection import CONNECTION
 
 COMMON = {**CONNECTION, "xml": {"type": "str", "choices": ["none", "inactive", "live"], "default": "none"}}
 ENTRY = listing(Domains, COMMON)

@@ -70,9 +70,9 @@ ha:
     stale_locks: []
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.look.pacemaker import describe_cluster
-from ansible_collections.cairn.hci.plugins.module_utils.module import asking, run
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION
+from ..module_utils.base.module import asking, run
+from ..module_utils.cluster.state.pacemaker import describe_cluster
+from ..module_utils.engines.store.opener import CONNECTION
 
 OPTIONS = {
     "wait": {"type": "int", "default": 0},

@@ -99,9 +99,9 @@ images:
       changed: true
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.image.file import ImageFiles
-from ansible_collections.cairn.hci.plugins.module_utils.image.format import FORMATS
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
+from ..module_utils.base.module import run_module
+from ..module_utils.engines.image.file import ImageFiles
+from ..module_utils.engines.image.format import FORMATS
 
 OPTIONS = {
     "path": {"type": "path", "required": True},

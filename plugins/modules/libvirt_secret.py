@@ -63,9 +63,9 @@ secrets:
     - {uuid: 5fd3ee1c-3d2c-5d3c-a3a5-3f2a2b7d5a51, usage: client.libvirt, state: present, changed: false}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.secret import LibvirtSecret
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
+from ..module_utils.base.module import run_module
+from ..module_utils.engines.libvirt.connection import CONNECTION
+from ..module_utils.engines.libvirt.secret import LibvirtSecret
 
 OPTIONS = {
     "uuid": {"type": "str", "required": True},

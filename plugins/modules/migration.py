@@ -85,8 +85,8 @@ migrations:
     - {name: web1, node: node1, to: node3, state: present, changed: true}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.migration import Migrations
+from ..module_utils.base.module import run_module
+from ..module_utils.cluster.pacemaker.migration import Migrations
 
 OPTIONS = {
     "name": {"type": "str", "required": True},

@@ -364,9 +364,9 @@ node:
     clock_error: 0.01
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.look.node import look
-from ansible_collections.cairn.hci.plugins.module_utils.module import acting, run
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ..module_utils.base.module import acting, run
+from ..module_utils.base.resource import Object
+from ..module_utils.cluster.state.node import look
 
 BMC: Object = {
     "name": {"type": "str", "required": True},

@@ -52,10 +52,10 @@ ceph:
 
 import os
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.release import releases_around_update
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_function
-from ansible_collections.cairn.hci.plugins.module_utils.node.outdated import outdated
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ..module_utils.base.module import run_function
+from ..module_utils.base.resource import Object
+from ..module_utils.engines.ceph.release import releases_around_update
+from ..module_utils.engines.node.outdated import outdated
 
 
 def look(params: Object, _check_mode: bool) -> Object:

@@ -53,8 +53,8 @@ ovn:
     lost: []
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.look.ovn import query_ovn
-from ansible_collections.cairn.hci.plugins.module_utils.module import asking, run
+from ..module_utils.base.module import asking, run
+from ..module_utils.cluster.state.ovn import query_ovn
 
 OPTIONS = {"wait": {"type": "int"}, "ignore": {"type": "list", "elements": "str", "default": []}}
 ENTRY = asking("ovn", query_ovn, OPTIONS)

@@ -47,10 +47,10 @@ addresses:
 
 from contextlib import closing
 
-from ansible_collections.cairn.hci.plugins.module_utils.calls import failure
-from ansible_collections.cairn.hci.plugins.module_utils.module import SilentModule
-from ansible_collections.cairn.hci.plugins.module_utils.ovn.network import IsolatedNetworks
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, converge
+from ..module_utils.base.calls import failure
+from ..module_utils.base.module import SilentModule
+from ..module_utils.base.resource import ResourceError, converge
+from ..module_utils.engines.ovn.network import IsolatedNetworks
 
 
 def main() -> None:

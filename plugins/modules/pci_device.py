@@ -79,8 +79,8 @@ devices:
       changed: true
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
-from ansible_collections.cairn.hci.plugins.module_utils.node.pci_device import PciDevices
+from ..module_utils.base.module import managing, run
+from ..module_utils.engines.node.pci_device import PciDevices
 
 OPTIONS = {
     "device": {"type": "str", "required": True},

@@ -120,8 +120,8 @@ devices:
       uses: [nvme0n1p1 is mounted on /]
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_info
-from ansible_collections.cairn.hci.plugins.module_utils.node.pci_device import PciDevices
+from ..module_utils.base.module import run_info
+from ..module_utils.engines.node.pci_device import PciDevices
 
 
 def main() -> None:

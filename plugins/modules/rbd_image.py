@@ -201,11 +201,11 @@ images:
       changed: true
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.image.format import FORMATS
-from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
-from ansible_collections.cairn.hci.plugins.module_utils.pools.image_plan import FEATURES
-from ansible_collections.cairn.hci.plugins.module_utils.pools.images import Images
+from ..module_utils.base.module import managing, run
+from ..module_utils.cluster.volumes.images import Images
+from ..module_utils.engines.ceph.connection import CONNECTION
+from ..module_utils.engines.image.format import FORMATS
+from ..module_utils.engines.pools.image_plan import FEATURES
 
 OPTIONS = {
     "name": {"type": "str", "required": True},

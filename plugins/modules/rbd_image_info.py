@@ -60,9 +60,9 @@ images:
       watchers: [{client: client.4127, address: 10.10.0.2, host: node2}]
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.module import listing, run
-from ansible_collections.cairn.hci.plugins.module_utils.pools.images import Images
+from ..module_utils.base.module import listing, run
+from ..module_utils.cluster.volumes.images import Images
+from ..module_utils.engines.ceph.connection import CONNECTION
 
 ENTRY = listing(Images, {**CONNECTION, "pool": {"type": "str", "default": "vms"}})
 

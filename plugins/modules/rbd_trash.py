@@ -84,9 +84,9 @@ images:
     - {name: web1.disk0, pool: vms, id: 5e3a1f6b8b45, in_trash: false, state: present, changed: true}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
-from ansible_collections.cairn.hci.plugins.module_utils.trash.resource import Trash
+from ..module_utils.base.module import managing, run
+from ..module_utils.engines.ceph.connection import CONNECTION
+from ..module_utils.verbs.trash.resource import Trash
 
 OPTIONS = {
     "name": {"type": "str", "required": True},

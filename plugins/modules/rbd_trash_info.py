@@ -54,9 +54,9 @@ unused:
       elements: str
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.module import asking, run
-from ansible_collections.cairn.hci.plugins.module_utils.trash.resource import unused
+from ..module_utils.base.module import asking, run
+from ..module_utils.engines.ceph.connection import CONNECTION
+from ..module_utils.verbs.trash.resource import unused
 
 ENTRY = asking("unused", unused, CONNECTION | {"nodes": {"type": "list", "elements": "str", "default": []}})
 

@@ -63,9 +63,9 @@ users:
     - {name: photos, access_keys: [photos], quota: 1073741824, state: present, changed: true}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_module
-from ansible_collections.cairn.hci.plugins.module_utils.services.s3_user import S3User
+from ..module_utils.base.module import run_module
+from ..module_utils.cluster.services.s3_user import S3User
+from ..module_utils.engines.ceph.connection import CONNECTION
 
 OPTIONS = {
     "name": {"type": "str", "required": True},

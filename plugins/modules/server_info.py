@@ -78,9 +78,10 @@ import shutil
 from ipaddress import IPv4Interface
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cairn.hci.plugins.module_utils.discovery import neighbors, ports, server
-from ansible_collections.cairn.hci.plugins.module_utils.node import ipmi, system
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+
+from ..module_utils.base.resource import Object, ResourceError
+from ..module_utils.engines.node import ipmi, system
+from ..module_utils.verbs.discovery import neighbors, ports, server
 
 
 def discover(params: Object) -> Object:

@@ -120,8 +120,8 @@ about:
   sample: {"web1: node2 -> node3 (after 4 s)": web1}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_query
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import underway
+from ..module_utils.base.module import run_query
+from ..module_utils.cluster.pacemaker import underway
 
 OPTIONS = {
     "timeout": {"type": "int", "default": 3600},

@@ -12,7 +12,7 @@ short_description: Run an internal step of the playbooks on a host
 version_added: 2.0.0
 author: The cairn.hci authors (!UNKNOWN)
 description:
-  - Internal. The steps are the files in C(plugins/module_utils/steps), and may change or disappear in any release.
+  - Internal. The steps are the files in C(plugins/module_utils/programs/steps), and may change in any release.
   - The task has one option, which is named after the step, and holds the options of that.
 """
 

@@ -110,9 +110,9 @@ certificates:
       changed: false
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.certificate import TlsCertificate
-from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION
+from ..module_utils.base.module import managing, run
+from ..module_utils.engines.libvirt.certificate import TlsCertificate
+from ..module_utils.engines.store.opener import CONNECTION
 
 OPTIONS = {
     "name": {"type": "str", "required": True},

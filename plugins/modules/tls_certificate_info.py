@@ -44,9 +44,9 @@ certificates:
     - {name: node1, dns: [node1], addresses: [10.10.0.1, 192.0.2.11], expires: "2036-11-18T10:00:00"}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.certificate import TlsCertificate
-from ansible_collections.cairn.hci.plugins.module_utils.module import listing, run
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION
+from ..module_utils.base.module import listing, run
+from ..module_utils.engines.libvirt.certificate import TlsCertificate
+from ..module_utils.engines.store.opener import CONNECTION
 
 ENTRY = listing(TlsCertificate, {**CONNECTION, "prefix": {"type": "str", "default": "cairn/tls"}})
 

@@ -68,9 +68,9 @@ usage:
     notes: []
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_function
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.usage.report import report_usage
+from ..module_utils.base.module import run_function
+from ..module_utils.engines.store.opener import CONNECTION
+from ..module_utils.verbs.usage.report import report_usage
 
 OPTIONS = {
     "declared": {"type": "dict", "required": True},

@@ -106,11 +106,11 @@ vms:
       returned: when they differ
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import DOMAIN, PLACEMENT, STORAGE
-from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.vm import COMMON, Vms
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION as CEPH
+from ..module_utils.base.module import managing, run
+from ..module_utils.cluster.pacemaker.vm import COMMON, Vms
+from ..module_utils.engines.libvirt.connection import CONNECTION
+from ..module_utils.engines.libvirt.spec import DOMAIN, PLACEMENT, STORAGE
+from ..module_utils.engines.store.opener import CONNECTION as CEPH
 
 OPTIONS = DOMAIN | PLACEMENT
 ENTRY = managing(Vms, OPTIONS, CEPH | CONNECTION | STORAGE | COMMON)

@@ -54,9 +54,9 @@ backups:
   sample: {web1: {state: done, node: null, percent: 100, problem: "", new: 1048576, damaged: false}}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup.request import back_up_now
-from ansible_collections.cairn.hci.plugins.module_utils.module import acting, run
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION
+from ..module_utils.base.module import acting, run
+from ..module_utils.engines.store.opener import CONNECTION
+from ..module_utils.verbs.backup.request import back_up_now
 
 OPTIONS = {
     "name": {"type": "list", "elements": "str", "required": True},

@@ -79,10 +79,10 @@ clones:
     - {name: web5, vm: web1, state: present, changed: true}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.clone import VmClones
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import FINDER
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION
+from ..module_utils.base.module import managing, run
+from ..module_utils.engines.store.opener import CONNECTION
+from ..module_utils.verbs.snapshot.clone import VmClones
+from ..module_utils.verbs.snapshot.resource import FINDER
 
 DISK = {
     "name": {"type": "str", "required": True},

@@ -103,9 +103,9 @@ vms:
       changed: true
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.transfer.move import DiskPlaces
+from ..module_utils.base.module import managing, run
+from ..module_utils.engines.store.opener import CONNECTION
+from ..module_utils.verbs.move_disk.move import DiskPlaces
 
 DISK = {
     "name": {"type": "str", "required": True},

@@ -66,12 +66,12 @@ files:
 
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_function
-from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder, cluster_settings
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.transfer.export import export_named
+from ..module_utils.base.module import run_function
+from ..module_utils.base.resource import Object
+from ..module_utils.engines.pools.storage import Storage
+from ..module_utils.engines.store.opener import CONNECTION
+from ..module_utils.verbs.export import export_named
+from ..module_utils.verbs.snapshot.find import VmFinder, cluster_settings
 
 OPTIONS = {
     "name": {"type": "str", "required": True},

@@ -76,8 +76,8 @@ vms:
     - {name: web1, node: node3, changed: true}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.ha.migration import migrate_vms
-from ansible_collections.cairn.hci.plugins.module_utils.module import acting, run
+from ..module_utils.base.module import acting, run
+from ..module_utils.cluster.ha.migration import migrate_vms
 
 VM = {"name": {"type": "str", "required": True}, "to": {"type": "str"}}
 OPTIONS = {

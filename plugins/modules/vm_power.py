@@ -89,9 +89,9 @@ vms:
     - {name: web1, power: stopped, node: null, state: present, changed: true}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.power import PoweredVms
+from ..module_utils.base.module import managing, run
+from ..module_utils.cluster.pacemaker.power import PoweredVms
+from ..module_utils.engines.libvirt.connection import CONNECTION
 
 OPTIONS = {
     "name": {"type": "str", "required": True},

@@ -64,11 +64,11 @@ vms:
     - {name: web1, state: absent, changed: true}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import CONNECTION as LIBVIRT
-from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.rename import VmRenames
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import FINDER
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION
+from ..module_utils.base.module import managing, run
+from ..module_utils.engines.libvirt.connection import CONNECTION as LIBVIRT
+from ..module_utils.engines.store.opener import CONNECTION
+from ..module_utils.verbs.snapshot.rename import VmRenames
+from ..module_utils.verbs.snapshot.resource import FINDER
 
 OPTIONS = {
     "name": {"type": "str", "required": True},

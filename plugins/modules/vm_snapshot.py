@@ -101,10 +101,10 @@ snapshots:
     - {vm: web1, name: before-upgrade, at: "2026-12-22T17:05:00+00:00", clean: true, disks: [vms/web1.disk0]}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import CONNECTION as LIBVIRT
-from ansible_collections.cairn.hci.plugins.module_utils.module import managing, run
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import FINDER, VmSnapshots
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION
+from ..module_utils.base.module import managing, run
+from ..module_utils.engines.libvirt.connection import CONNECTION as LIBVIRT
+from ..module_utils.engines.store.opener import CONNECTION
+from ..module_utils.verbs.snapshot.resource import FINDER, VmSnapshots
 
 OPTIONS = {
     "name": {"type": "str", "required": True},

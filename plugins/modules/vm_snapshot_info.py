@@ -45,9 +45,9 @@ vms:
         - {name: before-upgrade, at: "2026-12-22T17:05:00+00:00", kind: manual, clean: true, held: 419430400}
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_info
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import SnapshotsByVm
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import CONNECTION
+from ..module_utils.base.module import run_info
+from ..module_utils.engines.store.opener import CONNECTION
+from ..module_utils.verbs.snapshot.resource import SnapshotsByVm
 
 
 def main() -> None:

@@ -48,9 +48,9 @@ machines:
   elements: dict
 """
 
-from ansible_collections.cairn.hci.plugins.module_utils.module import run_query
-from ansible_collections.cairn.hci.plugins.module_utils.vsphere.datastore import VSPHERE
-from ansible_collections.cairn.hci.plugins.module_utils.vsphere.vms import look_up
+from ..module_utils.base.module import run_query
+from ..module_utils.engines.vsphere.datastore import VSPHERE
+from ..module_utils.engines.vsphere.vms import look_up
 
 OPTIONS = {
     "vsphere": {"type": "dict", "required": True, "options": VSPHERE},

@@ -39,14 +39,9 @@ from ansible.inventory.host import Host
 from ansible.plugins.loader import vars_loader
 from ansible.plugins.vars import BaseVarsPlugin
 from ansible.template import Templar
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.pinned_keys import ssh_options
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.way import (
-    FROM_POOL,
-    NODES,
-    login,
-    pooled_interface,
-    way,
-)
+
+from ..plugin_utils.common.pinned_keys import ssh_options
+from ..plugin_utils.read.way import FROM_POOL, NODES, login, pooled_interface, way
 
 TEMPLATES = frozenset(("vm_nics", "network_isolated", "network_bridges"))
 LOGIN = {

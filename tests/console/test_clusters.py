@@ -15,7 +15,7 @@ from selenium.webdriver import Chrome
 
 from tests.unit.manager.demo.manager import for_browser
 from tests.unit.manager.demo.served import Served, await_reach, join, serve, show
-from tests.unit.plugins.module_utils.image.appliances import raw
+from tests.unit.plugins.module_utils.engines.image.appliances import raw
 
 from .steps import Console, Wanted, change_in_another_cluster, terminal_text
 from .test_console import flaws

@@ -12,7 +12,7 @@ from selenium.webdriver import ActionChains
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 
-from tests.unit.plugins.module_utils.image.appliances import drive, envelope, item, ova, raw, system
+from tests.unit.plugins.module_utils.engines.image.appliances import drive, envelope, item, ova, raw, system
 
 from .steps import Console, Wanted, journey
 

@@ -15,7 +15,7 @@ import pytest
 from cairn.models import Edit, NetworkEdit, NetworkKind
 
 from tests.unit.manager.demo.manager import NEWCOMER
-from tests.unit.plugins.module_utils.image.appliances import drive, envelope, ova, raw, system
+from tests.unit.plugins.module_utils.engines.image.appliances import drive, envelope, ova, raw, system
 
 from .answers import REFUSED, look_up
 from .desk import APPLY, Desk

@@ -27,9 +27,9 @@ from typing import Any
 
 import httpx
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.alert import request_counts
-from ansible_collections.cairn.hci.plugins.module_utils.support.masking import Mask
+from ansible_collections.cairn.hci.plugins.module_utils.base.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.programs.selftest.alert import request_counts
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.support.masking import Mask
 from cairn.errors import Conflict
 from cairn.server.cluster import receivers
 from cairn.server.cluster.alerts import Alerts

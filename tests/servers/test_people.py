@@ -19,7 +19,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.base.command import wait
 from cairn.models import Role
 from cairn.server.__main__ import web_server
 from cairn.server.acme import Acme

@@ -10,7 +10,7 @@ import socket
 import subprocess
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.base.command import wait
 from cairn.models import Edit
 
 from tests.servers.rsyslog import Server, rsyslogd, running

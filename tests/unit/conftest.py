@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 from ansible.module_utils.testing import patch_module_args
-from ansible_collections.cairn.hci.plugins.module_utils import module
+from ansible_collections.cairn.hci.plugins.module_utils.base import module
 from hypothesis import settings
 
 from tests.unit.programs import STEPS, ansible
@@ -66,7 +66,7 @@ def run_module(capsys: pytest.CaptureFixture[str]) -> ModuleRunner:
 
     def run(name: str, /, *, check_mode: bool = False, **options: Any) -> dict[str, Any]:
         if name in STEPS:
-            main = partial(module.run, importlib.import_module(f"{PLUGINS}.module_utils.steps.{name}").ENTRY)
+            main = partial(module.run, importlib.import_module(f"{PLUGINS}.module_utils.programs.steps.{name}").ENTRY)
         else:
             main = importlib.import_module(f"{PLUGINS}.modules.{name}").main
         # As for a task without no_log, which takes precedence over the module's own setting.

@@ -15,9 +15,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils import etcd
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, converge
-from ansible_collections.cairn.hci.plugins.module_utils.store import etcd_authority, etcd_member, etcd_report
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import Object, Resource, converge
+from ansible_collections.cairn.hci.plugins.module_utils.engines import etcd
+from ansible_collections.cairn.hci.plugins.module_utils.engines.store import etcd_authority, etcd_member, etcd_report
 
 FSID = "5d0f2f4d-3c1d-4c8e-9a07-0b8f6a527e11"
 ELECTION_MS = 500

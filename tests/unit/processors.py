@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import Processor, cpu_text
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.cpu import Processor, cpu_text
 
 # Features that libvirt 9 has no names for.
 RECENT = {"amx", "avx10"}

@@ -14,8 +14,8 @@ from types import ModuleType
 from typing import Any
 
 ROOT = Path(__file__).resolve().parents[2]
-AGENTS = ROOT / "plugins/module_utils/agent"
-STEPS = [path.stem for path in ROOT.glob("plugins/module_utils/steps/[a-z]*.py")]
+AGENTS = ROOT / "plugins/module_utils/programs/agent"
+STEPS = [path.stem for path in ROOT.glob("plugins/module_utils/programs/steps/[a-z]*.py")]
 # The variables of a host that is this machine.
 LOCAL = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
 Done = subprocess.CompletedProcess[str]
@@ -39,9 +39,14 @@ def run_playbook(folder: Path, inventory: dict[str, Any], plays: list[Any], *opt
     return done
 
 
+def package_of(path: Path) -> str:
+    """Return the package of a file of the collection, from which its relative imports start."""
+    return ".".join(("ansible_collections.cairn.hci", *path.parent.relative_to(ROOT).parts))
+
+
 def load_program(path: Path) -> ModuleType:
     """Import a file afresh, so that a test can change its globals."""
-    spec = importlib.util.spec_from_file_location(path.stem, path)
+    spec = importlib.util.spec_from_file_location(f"{package_of(path)}.{path.stem}", path)
     assert spec
     assert spec.loader
     module = importlib.util.module_from_spec(spec)

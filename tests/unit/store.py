@@ -7,9 +7,9 @@ from contextlib import nullcontext
 from dataclasses import asdict
 from types import SimpleNamespace
 
-from ansible_collections.cairn.hci.plugins.module_utils.operations import claiming, claims
-from ansible_collections.cairn.hci.plugins.module_utils.store.ceph import CephStore
-from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Outdated
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations import claiming, claims
+from ansible_collections.cairn.hci.plugins.module_utils.engines.store.ceph import CephStore
+from ansible_collections.cairn.hci.plugins.module_utils.engines.store.interface import Outdated
 
 from .ceph import Ioctx
 

@@ -98,7 +98,7 @@ def test_a_lab_test_is_selected_by_itself_and_by_its_inventories(test: str) -> N
 
 def test_roles_and_formats_select_the_upgrade_and_plugins_sanity() -> None:
     code = [path for path in tracked() if path.startswith(("plugins/", "manager/")) and path.endswith(".py")]
-    uses_formats = re.compile(r"module_utils(\.formats| import .*\bformats\b)")
+    uses_formats = re.compile(r"base(\.formats| import .*\bformats\b)")
     stored = [path for path in code if uses_formats.search((ROOT / path).read_text())]
     roles = [path for path in tracked() if path.startswith("roles/") and not path.endswith("/README.md")]
     assert stored
@@ -115,7 +115,7 @@ def test_roles_and_formats_select_the_upgrade_and_plugins_sanity() -> None:
         ("docs/design.md roles/ha/README.md", ["site", "lint"]),
         ("tests/unit/test_links.py", ["types", "lint", "units"]),
         ("roles/mirror/tasks/main.yml tests/unit/test_links.py README.md", ["site", "last-release", "test-mirror"]),
-        ("plugins/module_utils/formats.py", ["sanity", "last-release", "test-wide"]),
+        ("plugins/module_utils/base/formats.py", ["sanity", "last-release", "test-wide"]),
         ("tests/lab/disks/test_xen.py", ["test-disks ONLY=xen"]),
         ("tests/lab/disks/test_xen.py tests/lab/disks/test_guests.py", ["test-disks ONLY='guests xen'"]),
         ("tests/lab/disks/test_xen.py tests/lab/disks/cd.sh", ["test-disks"]),
@@ -212,16 +212,16 @@ def test_a_branch_without_a_common_commit_is_explained(
 def test_the_choice_is_printed_before_anything_runs(
     clone: Path, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    write(clone, "plugins/module_utils/steps/xapi_vm.py")
+    write(clone, "plugins/module_utils/programs/steps/xapi_vm.py")
     monkeypatch.setenv("MAKEFLAGS", "ONLY=other")
     assert main(["--dry-run"], clone) == 0
     printed = capfd.readouterr().out
     sanity, xen = REAL.minutes["sanity"], REAL.minutes["test-disks:xen"]
     assert [" ".join(line.split()) for line in printed.splitlines()[1:]] == [
         f"{sanity} min make sanity",
-        "plugins: plugins/module_utils/steps/xapi_vm.py",
+        "plugins: plugins/module_utils/programs/steps/xapi_vm.py",
         f"{xen} min make test-disks ONLY=xen",
-        "imports from XCP-ng: plugins/module_utils/steps/xapi_vm.py",
+        "imports from XCP-ng: plugins/module_utils/programs/steps/xapi_vm.py",
         f"{sanity + xen} min expected in all",
         'This does not include "make test", which every change must pass.',
     ]
@@ -234,7 +234,7 @@ def test_the_choice_is_printed_before_anything_runs(
 def test_a_failure_ends_the_run_and_names_what_is_left(
     clone: Path, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    write(clone, "plugins/module_utils/steps/xapi_vm.py")
+    write(clone, "plugins/module_utils/programs/steps/xapi_vm.py")
     monkeypatch.setenv("FAILS", "sanity")
     assert main([], clone) == 1
     out, errors = capfd.readouterr()

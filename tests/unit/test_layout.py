@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import ast
+import os
 import re
-from collections.abc import Iterator
 from fnmatch import fnmatch
+from functools import cache
+from graphlib import TopologicalSorter
 from pathlib import Path
 
 import pytest
@@ -13,36 +15,15 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.runs import programs
 
 ROOT = Path(__file__).resolve().parents[2]
 PLUGINS = ROOT / "plugins"
+NODES = PLUGINS / "module_utils"
 PACKAGE = "ansible_collections.cairn.hci.plugins."
-# Code that runs on the nodes, with a folder for each thing that it talks to. A folder may only import from itself and
-# from the lines above its own.
-LAYERS = (
-    {"module_utils"},
-    {"module_utils/capacity", "module_utils/support"},
-    {"module_utils/balance"},
-    {"module_utils/network", "module_utils/disk", "module_utils/image", "module_utils/ovn"},
-    {"module_utils/node", "module_utils/pools", "module_utils/tiny", "module_utils/vsphere"},
-    {"module_utils/ceph", "module_utils/discovery", "module_utils/installer"},
-    {"module_utils/store"},
-    {"module_utils/operations"},
-    {"module_utils/osd"},
-    {"module_utils/pools/ceph", "module_utils/pools/directory", "module_utils/pools/lvm"},
-    {"module_utils/pools/local", "module_utils/pools/nfs", "module_utils/pools/san", "module_utils/pools/stored"},
-    {"module_utils/pools/mirrored"},
-    {"module_utils/pools/storage"},
-    {"module_utils/adoption", "module_utils/libvirt"},
-    {"module_utils/base_images", "module_utils/pacemaker"},
-    {"module_utils/ha"},
-    {"module_utils/migrate", "module_utils/services"},
-    {"module_utils/snapshot"},
-    {"module_utils/health", "module_utils/mirror", "module_utils/relocation", "module_utils/trash"},
-    {"module_utils/backup", "module_utils/look"},
-    {"module_utils/restore", "module_utils/usage", "module_utils/benchmark", "module_utils/schedule"},
-    {"module_utils/selftest", "module_utils/transfer"},
+# Code that runs on the nodes. A wing may only import from itself and from the lines above its own.
+WINGS = (
+    {"module_utils/base"},
+    {"module_utils/engines"},
+    {"module_utils/cluster"},
     {"module_utils/verbs"},
-    # The programs of the nodes, and those that the manager runs there.
-    {"module_utils/agent", "module_utils/command_line", "module_utils/watch"},
-    {"module_utils/steps"},
+    {"module_utils/programs"},
     # Modules are sent to a node without the controller's code, and are never imported.
     {"modules"},
 )
@@ -62,51 +43,52 @@ CONTROLLER = (
     {"plugin_utils/adoption", "plugin_utils/work", "plugin_utils/xcp"},
     {"action", "callback", "filter", "inventory", "lookup", "vars"},
 )
-KNOW_ALL_POOLS = ("assignment", "creation", "disposal", "images", "places", "secure_boot", "seeds", "storage")
+KNOW_ALL_POOLS = ("places", "storage")
 # Ceph itself: our code for it, its bindings, and the connection behind the pools.
+OUR_CEPH = r"engines/(ceph/|osd/|pools/ceph/|store/ceph)"
 CEPH = re.compile(
-    r"module_utils\.(ceph|osd|pools\.ceph|store\.ceph\w*)[ .]|^ *import (rados|rbd)\b|storage\.(ceph|cluster)\b"
+    r"^ *import (rados|rbd)\b|storage\.(ceph|cluster)\b"
     r"|basics import (\([^)]*|.*)\b(rados|rbd|ceph_client)\b|basics\.(rados|rbd|ceph_client)\b",
     re.MULTILINE,
 )
 # The files that may use it. All others ask a pool, the store or the mark.
 MAY_USE_CEPH = (
     # What is behind these three.
-    "module_utils/pools/ceph/*",
-    "module_utils/pools/storage.py",
-    "module_utils/store/opener.py",
+    "module_utils/engines/pools/ceph/*",
+    "module_utils/engines/pools/storage.py",
+    "module_utils/engines/store/opener.py",
     # Their subject is Ceph. In other packages, the file's name says so.
-    *(f"module_utils/{name}/*" for name in ("ceph", "osd", "adoption", "mirror", "services")),
+    *(f"module_utils/*/{name}/*" for name in ("ceph", "osd", "adoption", "second_cluster", "sites", "services")),
     "module_utils/*/ceph*.py",
-    *(f"module_utils/agent/{name}.py" for name in ("maintenance", "start_nfs", "steering")),
-    *(f"module_utils/{name}.py" for name in ("benchmark/run", "benchmark/storage", "usage/report")),
+    *(f"module_utils/programs/agent/{name}.py" for name in ("maintenance", "start_nfs", "steering")),
+    *(f"module_utils/verbs/{name}.py" for name in ("benchmark/run", "benchmark/storage", "usage/report")),
     *(f"modules/{name}.py" for name in ("ceph_*", "rbd_*", "outdated_info", "s3_user")),
-    *(f"module_utils/steps/{name}.py" for name in ("mirrored_vm", "rbd_import")),
+    *(f"module_utils/programs/steps/{name}.py" for name in ("mirrored_vm", "rbd_import")),
     *(f"plugin_utils/{name}/*" for name in ("adoption", "services", "storage")),
     *(f"plugin_utils/{name}.py" for name in ("cluster/ceph", "cluster/members", "ha/domains", "vm/storage_vms")),
     *(f"plugin_utils/{name}.py" for name in ("planning/adoption", "planning/inherited", "common/specs")),
     "plugin_utils/actions/reported.py",
     "filter/maintenance.py",
-    "doc_fragments/_ceph.py",
     "cairn/server/cluster/news/ceph.py",
     # Where there is Ceph, seeds and the variables of UEFI are RBD images.
     "modules/cloud_init_seed.py",
-    "module_utils/steps/secure_boot_certificates.py",
+    "module_utils/programs/steps/secure_boot_certificates.py",
 )
 
 # The files that may ask whether the cluster has Ceph. All others ask what they have chosen for what they need.
 MAY_ASK_FOR_CEPH = {
     # They find it out, or report it.
-    *(f"plugins/module_utils/{name}.py" for name in ("store/opener", "look/node")),
+    *(f"plugins/module_utils/{name}.py" for name in ("engines/store/opener", "cluster/state/node")),
     *("plugins/modules/node_info.py", "plugins/plugin_utils/cluster/inventory.py"),
     "plugins/plugin_utils/bootstrap/inventory_folder.py",
     # They choose the code, the settings or the tasks of a store.
-    *(f"plugins/module_utils/{name}.py" for name in ("look/store", "selftest/store", "watch/watcher", "watch/etcd")),
-    *(f"plugins/module_utils/pools/{name}.py" for name in ("images", "parts", "storage")),
+    *(f"plugins/module_utils/{name}.py" for name in ("cluster/state/store", "engines/pools/storage")),
+    *(f"plugins/module_utils/programs/{name}.py" for name in ("selftest/store", "watch/watcher", "watch/etcd")),
     *(f"plugins/plugin_utils/{name}.py" for name in ("cluster/etcd", "planning/plan")),
     *("playbooks/store/part.yml", "roles/ha/vars/main.yml"),
     # They measure Ceph, or name it in a sentence.
-    *(f"plugins/module_utils/{name}.py" for name in ("benchmark/run", "usage/report", "selftest/failover")),
+    *(f"plugins/module_utils/verbs/{name}.py" for name in ("benchmark/run", "usage/report")),
+    "plugins/module_utils/programs/selftest/failover.py",
     "plugins/plugin_utils/planning/room.py",
     *(f"playbooks/{name}.yml" for name in ("benchmark", "rolling/ask_updates", "rolling/upgrade")),
     # They do more without Ceph, because each node then has volumes of its own.
@@ -115,29 +97,30 @@ MAY_ASK_FOR_CEPH = {
 
 # The files that may import pacemaker/. All others ask ha/ where a VM runs, and to start, stop or move it.
 PACEMAKER_ITSELF = (
-    "module_utils/pacemaker/*",
-    "module_utils/ha/*",
+    "module_utils/cluster/pacemaker/*",
+    "module_utils/cluster/ha/*",
     # The service that makes the migrations for it, and the readers of its state.
-    *(f"module_utils/migrate/{name}.py" for name in ("holds", "mover", "service", "turns")),
+    *(f"module_utils/verbs/migrate/{name}.py" for name in ("holds", "mover", "service", "turns")),
     "*/pacemaker.py",
     # The modules whose work is in that package.
     *(f"modules/{name}.py" for name in ("balance_info", "cib", "cluster_node*", "vm", "vm_power")),
     *(f"{kind}/{name}.py" for kind in ("modules", "action") for name in ("migration", "settle")),
-    *(f"module_utils/steps/{name}.py" for name in ("vm_receive", "vm_steps")),
+    *(f"module_utils/programs/steps/{name}.py" for name in ("vm_receive", "vm_steps")),
 )
 # Membership, fencing, sleeping nodes, and the addresses of services.
 PACEMAKER_FOR_NODES = (
-    *(f"module_utils/{name}.py" for name in ("command_line/show", "look/health", "look/node")),
-    *(f"module_utils/{name}.py" for name in ("schedule/job", "schedule/switch", "selftest/bmc", "services/cib")),
+    *(f"module_utils/cluster/{name}.py" for name in ("state/health", "state/node", "services/cib")),
+    *(f"module_utils/programs/{name}.py" for name in ("command_line/show", "selftest/bmc")),
+    *(f"module_utils/programs/schedule/{name}.py" for name in ("job", "switch")),
     *(f"plugin_utils/{name}.py" for name in ("planning/preflight", "selftest/plan")),
     *(f"cairn/server/cluster/{name}.py" for name in ("outlook/places", "picture/nodes", "picture/problems")),
     "filter/ha.py",
 )
 PACEMAKER_FOR_VMS = {
-    "module_utils/schedule/move.py",
-    "module_utils/schedule/need.py",
-    "module_utils/selftest/failover.py",
-    "module_utils/selftest/guests.py",
+    "module_utils/programs/schedule/move.py",
+    "module_utils/programs/schedule/need.py",
+    "module_utils/programs/selftest/failover.py",
+    "module_utils/programs/selftest/guests.py",
     "plugin_utils/reports/status.py",
 }
 # What the files for nodes may not name.
@@ -145,42 +128,74 @@ PACEMAKERS_VMS = re.compile(r"\b(resource_id|vm_of|moves\.(vms|running_on)|cli\.
 
 
 def folder(path: Path) -> str:
-    """Return the folder of a file or package, relative to plugins/. The files that know all pools are above them."""
-    if path.parent == PLUGINS / "module_utils/pools" and path.stem in KNOW_ALL_POOLS:
-        return "module_utils/pools/storage"
+    """Return the folder of a file, relative to plugins/. The files that know all pools are above them."""
+    if path.parent == NODES / "engines/pools" and path.stem in KNOW_ALL_POOLS:
+        return "module_utils/engines/pools/storage"
     return str(path.parent.relative_to(PLUGINS))
 
 
-def imported(path: Path) -> Iterator[Path]:
+def wing(path: Path) -> str:
+    return "/".join(folder(path).split("/")[:2])
+
+
+@cache
+def imported(path: Path) -> list[Path]:
     """Return the files of the collection that a file imports."""
+    files = []
     for node in ast.walk(ast.parse(path.read_text())):
-        if isinstance(node, ast.ImportFrom) and (node.module or "").startswith(PACKAGE):
-            found = PLUGINS / str(node.module).removeprefix(PACKAGE).replace(".", "/")
-            yield from (found / name.name for name in node.names) if found.is_dir() else [found]
+        if isinstance(node, ast.ImportFrom) and (node.level or str(node.module).startswith(PACKAGE)):
+            start = path.parents[node.level - 1] if node.level else PLUGINS
+            found = start.joinpath(*(node.module or "").removeprefix(PACKAGE).split("."))
+            files += [found / name.name for name in node.names] if found.is_dir() else [found]
+    return [file / "__init__.py" if file.is_dir() else file.with_suffix(".py") for file in files]
+
+
+def uses(path: Path, pattern: str) -> bool:
+    """Whether a file imports one below module_utils that matches a pattern."""
+    return any(re.match(pattern, os.path.relpath(other, NODES)) for other in imported(path))
+
+
+def product() -> dict[str, Path]:
+    return {str(path.relative_to(top)): path for top in (PLUGINS, ROOT / "manager") for path in top.rglob("*.py")}
 
 
 def allowed(own: str) -> set[str]:
-    """Return the folders from which the files of a folder may import."""
-    layers = (*LAYERS, *CONTROLLER)
+    """Return the wings and folders from which the files of one may import."""
+    layers = (*WINGS, *CONTROLLER)
     below = next(number for number, layer in enumerate(layers) if own in layer)
     return {own, *set().union(*layers[:below])} - {"modules", *CONTROLLER[-1]}
 
 
 def test_imports_run_downwards() -> None:
-    files = [path for path in PLUGINS.rglob("*.py") if folder(path) != "doc_fragments"]
-    wrong = [
-        f"{path.relative_to(PLUGINS)} imports {other.relative_to(PLUGINS)}.py"
-        for path in files
-        for other in imported(path)
-        if folder(other) not in allowed(folder(path))
-    ]
-    assert len(files) > 100
-    assert wrong == []
+    edges = [(path, other) for path in PLUGINS.rglob("*.py") for other in imported(path)]
+    assert len(edges) > 1000
+    assert [(path, other) for path, other in edges if wing(other) not in allowed(wing(path))] == []
+    # Within a wing, no packages import each other.
+    order = TopologicalSorter()
+    for path, other in edges:
+        order.add(folder(path), *{folder(other)} - {folder(path)})
+    order.prepare()
+
+
+def test_the_collection_imports_itself_relatively() -> None:
+    """programs.needed only follows such imports."""
+    trees = {path: ast.parse(text) for path in PLUGINS.rglob("*.py") if f"from {PACKAGE}" in (text := path.read_text())}
+    found = [(path, node) for path, tree in trees.items() for node in ast.walk(tree)]
+    assert [path for path, node in found if isinstance(node, ast.ImportFrom) and PACKAGE in str(node.module)] == []
+
+
+def test_what_a_program_loads_late_exists() -> None:
+    """mypy doesn't see these names."""
+    late = re.compile(
+        rf'library\("([\w.]+)"\)|"(?:{PACKAGE}module_utils\.)?((?:base|engines|cluster|verbs|programs)\.[\w.]+)"'
+    )
+    names = {"".join(found) for path in NODES.glob("programs/agent/*.py") for found in late.findall(path.read_text())}
+    assert len(names) > 20
+    assert [name for name in names if not (NODES / f"{name.replace('.', '/')}.py").exists()] == []
 
 
 def test_only_code_about_ceph_uses_it() -> None:
-    files = [(path, top) for top in (PLUGINS, ROOT / "manager") for path in top.rglob("*.py")]
-    users = [str(path.relative_to(top)) for path, top in files if CEPH.search(path.read_text())]
+    users = [name for name, path in product().items() if uses(path, OUR_CEPH) or CEPH.search(path.read_text())]
     assert [name for name in users if not any(fnmatch(name, pattern) for pattern in MAY_USE_CEPH)] == []
     assert [pattern for pattern in MAY_USE_CEPH if not any(fnmatch(name, pattern) for name in users)] == []
 
@@ -188,16 +203,15 @@ def test_only_code_about_ceph_uses_it() -> None:
 def test_few_files_ask_whether_there_is_ceph() -> None:
     tops, kinds = ("plugins", "roles", "playbooks", "manager/cairn"), {".py", ".yml", ".j2", ".html"}
     files = [path for top in tops for path in (ROOT / top).rglob("*") if path.suffix in kinds]
-    assert {str(path.relative_to(ROOT)) for path in files if "has_ceph" in path.read_text()} <= MAY_ASK_FOR_CEPH
+    assert {str(path.relative_to(ROOT)) for path in files if "has_ceph" in path.read_text()} == MAY_ASK_FOR_CEPH
 
 
 def test_five_files_know_that_pacemaker_runs_the_vms() -> None:
-    files = [(path, top) for top in (PLUGINS, ROOT / "manager") for path in top.rglob("*.py")]
-    texts = {str(path.relative_to(top)): path.read_text() for path, top in files}
-    users = {name for name, text in texts.items() if f"{PACKAGE}module_utils.pacemaker" in text}
+    files = product()
+    users = {name for name, path in files.items() if uses(path, "cluster/pacemaker/")}
     outside = {name for name in users if not any(fnmatch(name, pattern) for pattern in PACEMAKER_ITSELF)}
     assert outside == {*PACEMAKER_FOR_NODES, *PACEMAKER_FOR_VMS}
-    assert [name for name in PACEMAKER_FOR_NODES if PACEMAKERS_VMS.search(texts[name])] == []
+    assert [name for name in PACEMAKER_FOR_NODES if PACEMAKERS_VMS.search(files[name].read_text())] == []
     assert len(PACEMAKER_FOR_VMS) <= 5
 
 
@@ -214,15 +228,17 @@ def needed(path: Path, found: set[str]) -> set[str]:
 @pytest.mark.parametrize(
     ("program", "shared"),
     [
-        *((f"agent.{name}", ["basics.py", "etcd.py"]) for name in ("fence_cairn_storage", "guard", "power", "tpm")),
-        ("agent.lookout", ["basics.py", "etcd.py"]),
-        ("agent.fence_cairn_bmc", []),
-        ("node.redfish", ["node/redfish.py"]),
+        *(
+            (f"programs.agent.{name}", ["base/basics.py", "engines/etcd.py"])
+            for name in ("fence_cairn_storage", "guard", "lookout", "power", "tpm")
+        ),
+        ("programs.agent.fence_cairn_bmc", []),
+        ("engines.node.redfish", ["engines/node/redfish.py"]),
     ],
 )
 def test_fencing_depends_on_little(program: str, shared: list[str]) -> None:
-    files = needed(PLUGINS / "module_utils" / program.replace(".", "/"), set())
-    assert sorted(name for name in files if not name.startswith("agent/")) == shared
+    files = needed(NODES / program.replace(".", "/"), set())
+    assert sorted(name for name in files if not name.startswith("programs/agent/")) == shared
     assert programs.needed(program).keys() == files, "a daemon would miss a change of its code"
 
 

@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.plugins.action import ActionBase
-from ansible_collections.cairn.hci.plugins.module_utils.calls import act
-from ansible_collections.cairn.hci.plugins.module_utils.steps.vsphere_import import OPTIONS
-from ansible_collections.cairn.hci.plugins.module_utils.transfer.vsphere import arrive
+from ansible_collections.cairn.hci.plugins.module_utils.base.calls import act
+from ansible_collections.cairn.hci.plugins.module_utils.programs.steps.vsphere_import import OPTIONS
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.imports.vsphere import arrive
 
 from tests.vcenter.node import Node
 

@@ -9,13 +9,13 @@ from contextlib import nullcontext
 from pathlib import Path
 from urllib.request import ProxyHandler, Request, build_opener
 
-from ansible_collections.cairn.hci.plugins.module_utils.image.qcow2 import CLUSTER, Chunks, Qcow2
-from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES, CEPH
-from ansible_collections.cairn.hci.plugins.module_utils.pools.directory.pool import DirectoryPool
-from ansible_collections.cairn.hci.plugins.module_utils.pools.filling import Filled
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Pool, Status
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.transfer import arrival, vsphere
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.engines.image.qcow2 import CLUSTER, Chunks, Qcow2
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.capabilities import CAPABILITIES, CEPH
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.directory.pool import DirectoryPool
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.filling import Filled
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.pool import Pool, Status
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.imports import arrival, vsphere
 
 
 def fetch(url, at, length):

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Status
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.transfer import virtio
-from ansible_collections.cairn.hci.plugins.module_utils.transfer.vsphere import SOURCE, arrive
-from ansible_collections.cairn.hci.plugins.module_utils.vsphere import datastore
-from ansible_collections.cairn.hci.plugins.module_utils.vsphere.vms import look_up
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.pool import Status
+from ansible_collections.cairn.hci.plugins.module_utils.engines.vsphere import datastore
+from ansible_collections.cairn.hci.plugins.module_utils.engines.vsphere.vms import look_up
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.imports import virtio
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.imports.vsphere import SOURCE, arrive
 
 from tests.vcenter.node import Filling
 from tests.vcenter.stand_in import Vcenter, old_vm

@@ -5,11 +5,11 @@ from __future__ import annotations
 from contextlib import closing
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.vsphere import api, datastore
-from ansible_collections.cairn.hci.plugins.module_utils.vsphere.datastore import Datastores
-from ansible_collections.cairn.hci.plugins.module_utils.vsphere.serve import CHUNK, Changed, Reader
-from ansible_collections.cairn.hci.plugins.module_utils.vsphere.vms import look_up
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.engines.vsphere import api, datastore
+from ansible_collections.cairn.hci.plugins.module_utils.engines.vsphere.datastore import Datastores
+from ansible_collections.cairn.hci.plugins.module_utils.engines.vsphere.serve import CHUNK, Changed, Reader
+from ansible_collections.cairn.hci.plugins.module_utils.engines.vsphere.vms import look_up
 
 from tests.vcenter.stand_in import PASSWORD, Vcenter, old_vm
 

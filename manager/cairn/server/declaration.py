@@ -6,8 +6,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import network_of
-from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
+from ansible_collections.cairn.hci.plugins.module_utils.base.units import format_size
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.from_xml import network_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.cloud_init import PRIVATE
 
 from cairn.errors import Conflict, Missing, Refused

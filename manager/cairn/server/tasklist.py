@@ -6,9 +6,9 @@ from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime, timedelta
 from itertools import islice
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup.job import BY as BACKUP_JOB
-from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
-from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.claims import Entry
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.conflicts import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.job import BY as BACKUP_JOB
 
 from cairn.models import UNDER_WAY, Run, RunState, Step, Task, User
 from cairn.server.access.scope import claim_for, run_for

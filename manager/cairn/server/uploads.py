@@ -20,8 +20,8 @@ from pathlib import Path, PurePosixPath
 from typing import Any, BinaryIO
 
 import httpx
-from ansible_collections.cairn.hci.plugins.module_utils.image.appliance import read_machine
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.engines.image.appliance import read_machine
 
 from cairn import words
 from cairn.errors import Conflict, Missing, Refused, TooLarge

@@ -10,8 +10,8 @@ from __future__ import annotations
 
 import time
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup.request import line_of
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ..base.resource import Object
+from .backup.request import line_of
 
 WAIT_SECONDS = 86400
 

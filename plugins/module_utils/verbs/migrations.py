@@ -10,10 +10,10 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ansible_collections.cairn.hci.plugins.module_utils.ha import migration
-from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.verbs.verb import Answer, Context, answer_of, verb
+from ..base.resource import Object
+from ..cluster.ha import migration
+from ..cluster.operations.conflicts import Operation
+from .verb import Answer, Context, answer_of, verb
 
 # How long to wait while nothing is copied.
 WAIT_SECONDS = 3600

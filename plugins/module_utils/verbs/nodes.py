@@ -14,23 +14,19 @@ import os
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 
-from ansible_collections.cairn.hci.plugins.module_utils.command import run
-from ansible_collections.cairn.hci.plugins.module_utils.ha.migration import Waiter
-from ansible_collections.cairn.hci.plugins.module_utils.ha.nodes import await_quorum, set_availability
-from ansible_collections.cairn.hci.plugins.module_utils.ha.state import is_installed
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import (
-    binding,
-    connect,
-    explained,
-)
-from ansible_collections.cairn.hci.plugins.module_utils.node import lock
-from ansible_collections.cairn.hci.plugins.module_utils.node.members import members
-from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import claim
-from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, tell, warn
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import connection, is_admin
-from ansible_collections.cairn.hci.plugins.module_utils.verbs.migrations import WAIT_SECONDS
-from ansible_collections.cairn.hci.plugins.module_utils.verbs.verb import REFUSED, Answer, Context, verb
+from ..base.command import run
+from ..base.resource import ResourceError, tell, warn
+from ..cluster.ha.migration import Waiter
+from ..cluster.ha.nodes import await_quorum, set_availability
+from ..cluster.ha.state import is_installed
+from ..cluster.operations.claims import claim
+from ..cluster.operations.conflicts import Operation
+from ..engines.libvirt.connection import binding, connect, explained
+from ..engines.node import lock
+from ..engines.node.members import members
+from ..engines.store.opener import connection, is_admin
+from .migrations import WAIT_SECONDS
+from .verb import REFUSED, Answer, Context, verb
 
 STORAGE_UNIT = "cairn-storage-vm.service"
 # For the start or the stop of a storage VM.

@@ -10,9 +10,9 @@ from __future__ import annotations
 
 from typing import Literal
 
-from ansible_collections.cairn.hci.plugins.module_utils.ha.power import PowerOptions, set_power
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUTDOWN_TIMEOUT
-from ansible_collections.cairn.hci.plugins.module_utils.verbs.verb import Answer, Context, answer_of, verb
+from ..cluster.ha.power import PowerOptions, set_power
+from ..engines.libvirt.spec import SHUTDOWN_TIMEOUT
+from .verb import Answer, Context, answer_of, verb
 
 Power = Literal["running", "stopped", "paused", "restarted", "from_cd", "powered_off", "reset"]
 

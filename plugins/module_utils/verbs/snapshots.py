@@ -11,12 +11,12 @@ from __future__ import annotations
 import time
 from typing import Annotated
 
-from ansible_collections.cairn.hci.plugins.module_utils.applying import apply
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUTDOWN_TIMEOUT
-from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.resource import VmSnapshots
-from ansible_collections.cairn.hci.plugins.module_utils.verbs.verb import Answer, Context, answer_of, verb
+from ..base.applying import apply
+from ..base.resource import Object
+from ..cluster.operations.conflicts import Operation
+from ..engines.libvirt.spec import SHUTDOWN_TIMEOUT
+from .snapshot.resource import VmSnapshots
+from .verb import Answer, Context, answer_of, verb
 
 # For each state, what is said of a snapshot that changes, and of one that doesn't.
 WORDS = {

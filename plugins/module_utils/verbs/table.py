@@ -10,8 +10,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.verbs import migrations, power, snapshots, trash
-from ansible_collections.cairn.hci.plugins.module_utils.verbs.verb import Verb
+from . import migrations, power, snapshots, volumes
+from .verb import Verb
 
-FILES = (power, migrations, snapshots, trash)
+FILES = (power, migrations, snapshots, volumes)
 VERBS: dict[str, Verb[Any]] = {one.name: one for file in FILES for one in vars(file).values() if isinstance(one, Verb)}

@@ -16,12 +16,12 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Concatenate, Generic, Literal, ParamSpec, get_args, get_origin, get_type_hints
 
-from ansible_collections.cairn.hci.plugins.module_utils import basics, calls
-from ansible_collections.cairn.hci.plugins.module_utils.applying import Applied
-from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.operations.stamps import Wish
-from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Refusal, ResourceError
+from ..base import basics, calls
+from ..base.applying import Applied
+from ..base.problem import Problem
+from ..base.resource import Object, Refusal, ResourceError
+from ..cluster.operations.conflicts import Operation
+from ..cluster.operations.stamps import Wish
 
 P = ParamSpec("P")
 # The code of an error that has changed nothing.

@@ -12,8 +12,9 @@ import time
 import uuid
 
 from ansible.errors import AnsibleConnectionFailure
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.actions.library import LibraryAction
+
+from ...module_utils.base.resource import Object
+from .library import LibraryAction
 
 RETURN_SECONDS = 120  # to wait for the node after its rollback; a switch port with spanning tree alone takes 30 to 50
 PAUSE = 1.0

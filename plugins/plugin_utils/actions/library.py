@@ -18,11 +18,12 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import module_loader
 from ansible.utils.display import Display
-from ansible_collections.cairn.hci.plugins.module_utils.calls import masked
-from ansible_collections.cairn.hci.plugins.module_utils.operations import stamps
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals.tasks import may_have_terminal, remote_folder
-from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library, run_lock
+
+from ...module_utils.base.calls import masked
+from ...module_utils.base.resource import Object
+from ...module_utils.cluster.operations import stamps
+from ..internals.tasks import may_have_terminal, remote_folder
+from ..runs import library, run_lock
 
 # Values of ansible_python_interpreter that mean Debian's Python, which runs the library.
 USUAL_PYTHON = ("auto", "python3", "/usr/bin/")
@@ -32,8 +33,8 @@ ALONE = "-o ControlMaster=no "
 # Ansible packs what a module imports. One module that imported all steps would send most of module_utils each time.
 STEP_MODULE = """\
 #!/usr/bin/python
-from ansible_collections.cairn.hci.plugins.module_utils.module import run
-from ansible_collections.cairn.hci.plugins.module_utils.steps.{name} import ENTRY
+from ansible_collections.cairn.hci.plugins.module_utils.base.module import run
+from ansible_collections.cairn.hci.plugins.module_utils.programs.steps.{name} import ENTRY
 
 run(ENTRY)
 """

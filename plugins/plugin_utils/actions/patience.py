@@ -14,8 +14,9 @@ from contextlib import contextmanager
 
 from ansible.constants import config
 from ansible.errors import AnsibleConnectionFailure
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.actions.library import LibraryAction
+
+from ...module_utils.base.resource import Object
+from .library import LibraryAction
 
 # Detects a dead server within 20 s. Without it, a persistent connection (ControlPersist) waits up to 15 minutes.
 KEEPALIVE = "-o ServerAliveInterval=5"

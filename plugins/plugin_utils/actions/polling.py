@@ -10,7 +10,8 @@ from __future__ import annotations
 
 from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+
+from ...module_utils.base.resource import Object
 
 
 class PollingAction(ActionBase):

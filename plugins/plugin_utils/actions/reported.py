@@ -15,14 +15,15 @@ from typing import TypeAlias
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.playbook.task import Task
-from ansible_collections.cairn.hci.plugins.module_utils import config_file, resource
-from ansible_collections.cairn.hci.plugins.module_utils.calls import wanted_objects
-from ansible_collections.cairn.hci.plugins.module_utils.ceph import config, connection, mgr, pool
-from ansible_collections.cairn.hci.plugins.module_utils.module import argument_spec
-from ansible_collections.cairn.hci.plugins.module_utils.network import bridge, links, state
-from ansible_collections.cairn.hci.plugins.module_utils.node import managed
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.actions.library import LibraryAction
+
+from ...module_utils.base import config_file, resource
+from ...module_utils.base.calls import wanted_objects
+from ...module_utils.base.module import argument_spec
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.engines.ceph import config, connection, mgr, pool
+from ...module_utils.engines.network import bridge, links, state
+from ...module_utils.engines.node import managed
+from .library import LibraryAction
 
 
 class ReportedFile(config_file.ConfigFile):

@@ -8,9 +8,9 @@ Private to the collection.
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Machine
+from ...module_utils.base.resource import Object
+from ...module_utils.base.units import parse_size
+from ..cluster.inventory import Machine
 
 # These differ by node. Only as extra variables do they outrank all that the checkout has in group_vars and host_vars.
 OF_NODES = ("devices", "dedicated_devices", "block_db_size", "dmcrypt", "osds_per_device", "crush_device_class")

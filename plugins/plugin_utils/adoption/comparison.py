@@ -11,13 +11,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 from ipaddress import ip_address, ip_network
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.pool import OF_MANAGERS
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.report import option_name
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.adoption import options, proposal
-from ansible_collections.cairn.hci.plugins.plugin_utils.adoption.found import Server
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
+from ...module_utils.base.resource import Object
+from ...module_utils.engines.ceph.pool import OF_MANAGERS
+from ...module_utils.engines.ceph.report import option_name
+from ..cluster.inventory import Machine
+from ..common.schema import Problems, some
+from . import options, proposal
+from .found import Server
 
 NETWORKS = {"address": ("storage_ip", "network_storage"), "cluster_address": ("cluster_ip", "network_cluster")}
 

@@ -11,9 +11,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import HARMLESS
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.engines.ceph.health import HARMLESS
+from ..common.schema import Problems, some
 
 # Ceph's release in each of Debian's.
 RELEASES = {"12": "16", "13": "18"}

@@ -10,12 +10,12 @@ from __future__ import annotations
 
 from ipaddress import ip_interface
 
-from ansible_collections.cairn.hci.plugins.module_utils.discovery.ports import KINDS
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.adoption.found import Server
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import wiring
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.verbs.discovery.ports import KINDS
+from ..bootstrap import wiring
+from ..common import ip
+from ..common.schema import Problems
+from .found import Server
 
 
 def _links(server: Server) -> list[Object]:

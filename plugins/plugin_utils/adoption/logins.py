@@ -13,8 +13,9 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible import context
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables, plain
+
+from ...module_utils.base.resource import Object
+from ..read.host_variables import HostVariables, plain
 
 _LOGIN = re.compile(r"ansible_(host|port|user|password|private_key\w*|connection|python_interpreter|become\w*|ssh_\w+)")
 SECRET = re.compile(r"ansible_(\w*_)?(pass|password|passphrase|private_key)")

@@ -11,12 +11,12 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.adoption.found import Server
-from ansible_collections.cairn.hci.plugins.plugin_utils.adoption.variables import grouped, matches
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
-from ansible_collections.cairn.hci.plugins.plugin_utils.storage.settings import DERIVED
+from ...module_utils.base.resource import Object
+from ...module_utils.base.units import format_size, parse_size
+from ..common.schema import some
+from ..storage.settings import DERIVED
+from .found import Server
+from .variables import grouped, matches
 
 MEMORY, DISABLED, INSECURE = "osd_memory_target", "mgr_disabled_modules", "auth_allow_insecure_global_id_reclaim"
 EXPORTER = "mgr/prometheus/server_addr"

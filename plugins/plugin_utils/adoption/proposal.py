@@ -14,11 +14,12 @@ import textwrap
 from collections import defaultdict
 
 import yaml
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.adoption import options
-from ansible_collections.cairn.hci.plugins.plugin_utils.adoption.found import Server
-from ansible_collections.cairn.hci.plugins.plugin_utils.adoption.links import network_variables
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
+
+from ...module_utils.base.resource import Object
+from ..common.schema import Problems
+from . import options
+from .found import Server
+from .links import network_variables
 
 HEAD = "Written by playbooks/adopt.yml, and yours to edit. docs/variables.md lists all variables."
 FENCING = (

@@ -20,10 +20,11 @@ from typing import Any
 
 from ansible import constants
 from ansible.plugins.loader import connection_loader
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import copies, laptop
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import archive, pinned_keys
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals import inventory as internals
+
+from ...module_utils.base.resource import Object, ResourceError
+from ..common import archive, pinned_keys
+from ..internals import inventory as internals
+from . import copies, laptop
 
 SERVER_GROUPS = ("nodes", "manager", "storage_vms")
 # What the servers have answered. The manager's bundle sorts behind those of the nodes, which begin with their time.

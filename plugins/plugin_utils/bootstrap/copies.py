@@ -14,10 +14,10 @@ import re
 from dataclasses import dataclass
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.module_utils.command import CommandFailed, run
-from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInstalled, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import laptop
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.login import Login
+from ...module_utils.base.command import CommandFailed, run
+from ...module_utils.base.resource import NotInstalled, ResourceError
+from . import laptop
+from .login import Login
 
 FOLDER = "/var/lib/cairn-inventory"
 BUNDLE = re.compile(r"^\d+-\d+-[0-9a-f]+\.bundle$", re.MULTILINE)

@@ -17,9 +17,10 @@ from typing import Any
 from ansible.errors import AnsiblePromptInterrupt, AnsiblePromptNoninteractive
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.planning.controller import plain
+
+from ...module_utils.base.resource import Object, ResourceError
+from ..common.schema import Problems
+from ..planning.controller import plain
 
 UNCHANGED = "Nothing was changed."
 

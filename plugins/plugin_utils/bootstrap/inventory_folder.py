@@ -18,13 +18,14 @@ from typing import Any
 import yaml
 from ansible.errors import AnsibleError
 from ansible.parsing.vault import VaultLib, VaultSecret
-from ansible_collections.cairn.hci.plugins.module_utils.command import CommandFailed, run
-from ansible_collections.cairn.hci.plugins.module_utils.formats import versioned
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import laptop
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import UNCHANGED, prompt
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.proposal import usual
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.archive import RECOVERY
+
+from ...module_utils.base.command import CommandFailed, run
+from ...module_utils.base.formats import versioned
+from ...module_utils.base.resource import Object, ResourceError
+from ..common.archive import RECOVERY
+from . import laptop
+from .dialog import UNCHANGED, prompt
+from .proposal import usual
 
 HOSTS, KEYS, VAULT = "hosts", "group_vars/nodes/keys.yml", "group_vars/manager/vault.yml"
 STORAGE_KEYS = "group_vars/storage_vms/keys.yml"

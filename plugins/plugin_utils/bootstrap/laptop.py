@@ -18,9 +18,10 @@ from pathlib import Path
 from typing import TypeVar
 
 from ansible import constants
-from ansible_collections.cairn.hci.plugins.module_utils.command import output, run, succeeds
-from ansible_collections.cairn.hci.plugins.module_utils.config_file import write_atomically
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+
+from ...module_utils.base.command import output, run, succeeds
+from ...module_utils.base.config_file import write_atomically
+from ...module_utils.base.resource import ResourceError
 
 Answer = TypeVar("Answer")
 # The keys that ssh tries without an agent.

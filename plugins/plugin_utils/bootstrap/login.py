@@ -15,11 +15,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from subprocess import CompletedProcess
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import check_server
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.laptop import over_ssh
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import NODE_NAME
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
+from ...module_utils.base.resource import ResourceError
+from ...module_utils.base.units import check_server
+from ..cluster.checks import NODE_NAME
+from ..common.schema import Problems, some
+from .laptop import over_ssh
 
 SSH_FAILED = 255
 DENIED = re.compile(r"permission denied|too many authentication failures", re.IGNORECASE)

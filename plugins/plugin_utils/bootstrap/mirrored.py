@@ -10,11 +10,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import human
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import proposal
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import NewServer
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
+from ...module_utils.base.resource import Object
+from ...module_utils.base.units import human
+from ..common.schema import Problems, some
+from . import proposal
+from .wiring import NewServer
 
 CEPH, MIRRORED = "ceph", "mirrored"
 PAGE = "docs/handbook/setup/mirrored.md"

@@ -12,11 +12,11 @@ from collections import Counter
 from collections.abc import Iterator
 from pathlib import PurePath
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import aligned, human
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import proposal, wiring
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import NewServer
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import POOLS, Problems, some
+from ...module_utils.base.resource import Object
+from ...module_utils.base.units import aligned, human
+from ..common.schema import POOLS, Problems, some
+from . import proposal, wiring
+from .wiring import NewServer
 
 # With more servers, each gets a row instead of a column.
 MOST_COLUMNS = 4

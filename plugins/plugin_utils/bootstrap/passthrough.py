@@ -13,17 +13,17 @@ from ipaddress import IPv4Address, IPv4Network, ip_interface
 from itertools import chain
 from pathlib import PurePath
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
-from ansible_collections.cairn.hci.plugins.module_utils.node import iommu, pci
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, given
-from ansible_collections.cairn.hci.plugins.module_utils.units import human, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import proposal, wiring
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.proposal import GIB
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import NewServer
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.reserve import advised_reserve
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.storage_vms import ADDRESS_STEP, memory_for_osds
+from ...module_utils.base.resource import Object, given
+from ...module_utils.base.units import human, parse_size
+from ...module_utils.engines.libvirt.options import overhead
+from ...module_utils.engines.node import iommu, pci
+from ..capacity.reserve import advised_reserve
+from ..common import ip
+from ..common.schema import Problems, nearest, some
+from ..vm.storage_vms import ADDRESS_STEP, memory_for_osds
+from . import proposal, wiring
+from .proposal import GIB
+from .wiring import NewServer
 
 # PCI's class of storage controllers, and the subclass for NVMe.
 STORAGE, NVME = "01", "0108"

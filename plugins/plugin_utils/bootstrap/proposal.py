@@ -15,16 +15,16 @@ from ipaddress import IPv4Address
 from pathlib import PurePath
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.discovery.neighbors import searched
-from ansible_collections.cairn.hci.plugins.module_utils.disk.eligibility import same_disk, shared
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import human
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import wiring
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import NewServer
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import nodes
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
+from ...module_utils.base.resource import Object
+from ...module_utils.base.units import human
+from ...module_utils.engines.disk.eligibility import same_disk, shared
+from ...module_utils.verbs.discovery.neighbors import searched
+from ..cluster import nodes
+from ..cluster.inventory import Machine
+from ..common import ip
+from ..common.schema import Problems, some
+from . import wiring
+from .wiring import NewServer
 
 GIB = 1 << 30
 SMALLEST_OSD, SMALLEST_SYSTEM = 100 * 10**9, 16 * 10**9

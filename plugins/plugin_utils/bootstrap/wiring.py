@@ -13,8 +13,8 @@ from dataclasses import dataclass
 from ipaddress import IPv4Interface, IPv4Network, ip_interface
 from itertools import count
 
-from ansible_collections.cairn.hci.plugins.module_utils.network.checks import MEANT
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ...module_utils.base.resource import Object
+from ...module_utils.engines.network.checks import MEANT
 
 JUMBO = 9000
 # The ports that each server has in one network, by its address.

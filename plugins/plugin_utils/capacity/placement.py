@@ -11,11 +11,11 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import ClassVar
 
-from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import ApartLabel, NodeSize, fits
-from ansible_collections.cairn.hci.plugins.module_utils.capacity.rooms import Rooms
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake, record_of
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Refusal
-from ansible_collections.cairn.hci.plugins.module_utils.units import human
+from ...module_utils.base.problem import mistake, record_of
+from ...module_utils.base.resource import Refusal
+from ...module_utils.base.units import human
+from ...module_utils.cluster.capacity.model import ApartLabel, NodeSize, fits
+from ...module_utils.cluster.capacity.rooms import Rooms
 
 # The variables that say how much the nodes may promise.
 MEMORY_LIMIT = "libvirt_memory_overcommit"

@@ -14,10 +14,10 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
+from ...module_utils.base.problem import Problem
+from ...module_utils.base.resource import ResourceError
+from ...module_utils.base.units import format_size, parse_size
+from ..common.schema import some
 
 VARIABLE = "preflight_quotas"
 PAGE = "vms/quotas"

@@ -13,9 +13,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import NEVER
-from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.quotas import size_or_zero
+from ...module_utils.base.units import MIB, parse_size
+from ...module_utils.verbs.backup.schedule import NEVER
+from .quotas import size_or_zero
 
 GIB = 1024 * MIB
 # osd_memory_target is only a target: OSDs exceed it during recovery, and the kernel reclaims what they free late.

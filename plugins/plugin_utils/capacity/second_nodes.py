@@ -10,9 +10,9 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 
-from ansible_collections.cairn.hci.plugins.module_utils.balance.pairs import MirroredPools, PairPlanner
-from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import NodeSize, VmGroup
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ...module_utils.base.resource import Object
+from ...module_utils.cluster.balance.pairs import MirroredPools, PairPlanner
+from ...module_utils.cluster.capacity.model import NodeSize, VmGroup
 
 
 def second_nodes(

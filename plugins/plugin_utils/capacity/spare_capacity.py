@@ -14,21 +14,13 @@ from dataclasses import replace
 from functools import cache
 from itertools import islice
 
-from ansible_collections.cairn.hci.plugins.module_utils.capacity.failover import PairFailover
-from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import (
-    NOWHERE,
-    Affinity,
-    NodeSize,
-    Size,
-    VmGroup,
-    fits,
-    inseparable,
-)
-from ansible_collections.cairn.hci.plugins.module_utils.capacity.rooms import Rooms, hardest_first, homeless
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.units import human
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import VmNeeds
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.units import human
+from ...module_utils.cluster.capacity.failover import PairFailover
+from ...module_utils.cluster.capacity.model import NOWHERE, Affinity, NodeSize, Size, VmGroup, fits, inseparable
+from ...module_utils.cluster.capacity.rooms import Rooms, hardest_first, homeless
+from ..common.schema import some
+from .placement import VmNeeds
 
 # Each further sentence would say the same, and cost another search.
 MOST_SENTENCES = 5

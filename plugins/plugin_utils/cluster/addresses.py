@@ -12,16 +12,10 @@ import ipaddress
 from collections.abc import Iterator
 from functools import lru_cache
 
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    Machine,
-    cluster_exists,
-    known,
-    or_none,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object, ResourceError
+from ..common import ip
+from .inventory import Inventory, Machine, cluster_exists, known, or_none
 
 
 def assign_storage_addresses(inventory: Inventory) -> None:

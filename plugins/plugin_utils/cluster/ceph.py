@@ -12,22 +12,16 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import TypeAlias
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.keyring import keyring_secrets
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.report import parse_conf
-from ansible_collections.cairn.hci.plugins.module_utils.disk import content as disk_content
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake, record_of
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Refusal, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    Machine,
-    attempt,
-    cluster_exists,
-    pools,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import monitors as chosen_monitors
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import CephCluster
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
+from ...module_utils.base.problem import mistake, record_of
+from ...module_utils.base.resource import Object, Refusal, ResourceError
+from ...module_utils.engines.ceph.keyring import keyring_secrets
+from ...module_utils.engines.ceph.report import parse_conf
+from ...module_utils.engines.disk import content as disk_content
+from ..common import ip
+from ..common.schema import Problems
+from .inventory import Inventory, Machine, attempt, cluster_exists, pools
+from .monitors import monitors as chosen_monitors
+from .plan_types import CephCluster
 
 Reports: TypeAlias = "Mapping[str, Object | None]"
 # The variables of the role ceph that go with an external cluster.

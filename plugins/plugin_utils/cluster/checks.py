@@ -11,21 +11,15 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import PROOF
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, pools
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import monitors
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.notations import mac_address
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import (
-    DEFAULT_POOL,
-    POOLS,
-    Problems,
-    nearest,
-    some,
-)
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import ResourceError
+from ...module_utils.base.units import parse_size
+from ...module_utils.engines.pools.names import PROOF
+from ..common import ip
+from ..common.notations import mac_address
+from ..common.schema import DEFAULT_POOL, POOLS, Problems, nearest, some
+from .inventory import Inventory, Machine, pools
+from .monitors import monitors
 
 # Variables that must have the same value on all nodes.
 CLUSTER_WIDE = (

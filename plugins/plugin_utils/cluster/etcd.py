@@ -10,28 +10,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.ceph import OFF, clusters
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import choose_speaker, monitors
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import EtcdCluster
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import (
-    ASK_FOR_CEPH,
-    ETCD,
-    declares_ceph,
-    in_ceph,
-    in_etcd,
-    is_set,
-    store_of,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import (
-    DEFAULT_POOL,
-    POOLS,
-    Problems,
-    nearest,
-    some,
-)
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object, ResourceError
+from ..common.schema import DEFAULT_POOL, POOLS, Problems, nearest, some
+from .ceph import OFF, clusters
+from .inventory import Inventory, Machine
+from .monitors import choose_speaker, monitors
+from .plan_types import EtcdCluster
+from .store import ASK_FOR_CEPH, ETCD, declares_ceph, in_ceph, in_etcd, is_set, store_of
 
 PAGE = "docs/handbook/setup/without-ceph.md"
 

@@ -11,10 +11,10 @@ from __future__ import annotations
 from collections.abc import Container, Mapping
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
+from ...module_utils.base.units import parse_size
+from ..common.schema import Problems, nearest
 
 CHOICE, ALL = "vm_flavour", "vm_flavours"
 # The variable that each option of a flavour sets.

@@ -14,19 +14,14 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any, TypeVar
 
-from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES, CEPH, Capabilities
-from ansible_collections.cairn.hci.plugins.module_utils.problem import INVALID
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import natural
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import LeasePlan, MirrorSites
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import StoreKind, store_kind, store_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import (
-    DEFAULT_POOL,
-    POOLS,
-    Problems,
-    nearest,
-)
+from ...module_utils.base.problem import INVALID
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.base.units import natural
+from ...module_utils.engines.pools.capabilities import CAPABILITIES, CEPH, Capabilities
+from ..common import ip
+from ..common.schema import DEFAULT_POOL, POOLS, Problems, nearest
+from .plan_types import LeasePlan, MirrorSites
+from .store import StoreKind, store_kind, store_of
 
 HOME = "vms"
 MOST_HOSTS = {"nodes": 256, "vms": 20_000}

@@ -10,13 +10,13 @@ from __future__ import annotations
 
 import re
 
-from ansible_collections.cairn.hci.plugins.module_utils.node.iommu import INTEL_ON, needs_option, remedy
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import KernelPlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import store_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
+from ...module_utils.engines.node.iommu import INTEL_ON, needs_option, remedy
+from ..common.schema import Problems, some
+from .inventory import Inventory, Machine
+from .plan_types import KernelPlan
+from .store import store_of
 
 # A single word both for the kernel and for the shell syntax of GRUB's defaults.
 WORD = re.compile(r"[A-Za-z0-9_.,:=/@+%-]+")

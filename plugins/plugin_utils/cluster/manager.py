@@ -12,11 +12,11 @@ import re
 from collections import Counter
 from collections.abc import Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import receivers
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
+from ..common.schema import Problems, some
+from . import receivers
+from .inventory import Inventory, Machine
 
 _HASH = re.compile(r"\$[a-z0-9-]+\$.+")
 # Names are part of commands.

@@ -8,26 +8,14 @@ Private to the collection.
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.mon import check_quorum
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import natural
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import (
-    assign_storage_addresses,
-    storage_interface,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    Machine,
-    answers,
-    attempt,
-    cluster_exists,
-    holds_cluster,
-    known,
-    or_none,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import store_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.base.units import natural
+from ...module_utils.engines.ceph.mon import check_quorum
+from ..common import ip
+from ..common.schema import Problems
+from .addresses import assign_storage_addresses, storage_interface
+from .inventory import Inventory, Machine, answers, attempt, cluster_exists, holds_cluster, known, or_none
+from .store import store_of
 
 # Pacemaker's attribute of a node whose network playbooks/rolling/network.yml is changing.
 CHANGING = "cairn-network"

@@ -8,9 +8,9 @@ Private to the collection.
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, known
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import store_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.votes import indispensable, spread_votes
+from .inventory import Inventory, Machine, known
+from .store import store_of
+from .votes import indispensable, spread_votes
 
 
 def is_remote(node: Machine) -> bool:

@@ -12,25 +12,17 @@ import ipaddress
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
-from ansible_collections.cairn.hci.plugins.module_utils.network import bridge
-from ansible_collections.cairn.hci.plugins.module_utils.network import checks as network_checks
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, given
-from ansible_collections.cairn.hci.plugins.module_utils.units import natural
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import (
-    bonds,
-    ceph_addresses,
-    ceph_networks,
-    existing_links,
-    links_of,
-    storage_interface,
-    vlans,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import check_once
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, attempt
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import NetworkPlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object, ResourceError, given
+from ...module_utils.base.units import natural
+from ...module_utils.engines.network import bridge
+from ...module_utils.engines.network import checks as network_checks
+from ..common import ip
+from ..common.schema import Problems, some
+from .addresses import bonds, ceph_addresses, ceph_networks, existing_links, links_of, storage_interface, vlans
+from .checks import check_once
+from .inventory import Inventory, Machine, attempt
+from .plan_types import NetworkPlan
 
 LONGEST_NAME = 15  # Linux's limit for the name of a link (IFNAMSIZ)
 # Bytes of each packet that tunnels between the nodes need over IPv4. Over IPv6, it is 20 more.

@@ -11,9 +11,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, parse_size
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import ResourceError
+from ...module_utils.base.units import MIB, parse_size
 
 LONGEST_LABEL = 63  # of a name in DNS
 LEAST_MEMORY_MIB = 32

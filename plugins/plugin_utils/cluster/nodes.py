@@ -10,15 +10,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.health.nodes import check_space
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import networks
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import ceph_networks
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import check_once
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, cluster_exists
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import silence
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
+from ...module_utils.cluster.health.nodes import check_space
+from ..common import silence
+from ..common.schema import Problems, some
+from . import networks
+from .addresses import ceph_networks
+from .checks import check_once
+from .inventory import Inventory, Machine, cluster_exists
 
 SUPPORTED = {("debian", "12"), ("debian", "13")}
 # Seconds by which the clocks may differ before chrony is installed.

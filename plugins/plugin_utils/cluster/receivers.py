@@ -14,8 +14,8 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.parse import quote, urlencode, urlsplit
 
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
 
 MAIL, WEBHOOKS = "monitoring_mail", "monitoring_webhooks"
 CONSOLE_URL = "monitoring_console_url"

@@ -11,14 +11,9 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Literal, NamedTuple
 
-from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import (
-    CAPABILITIES,
-    CEPH,
-    STORED,
-    Capabilities,
-)
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import DEFAULT_POOL, POOLS
+from ...module_utils.base.resource import Object
+from ...module_utils.engines.pools.capabilities import CAPABILITIES, CEPH, STORED, Capabilities
+from ..common.schema import DEFAULT_POOL, POOLS
 
 # Each of these variables of a node asks for Ceph. A storage VM gets the disks that the first two choose.
 ASK_FOR_CEPH = ("ceph_osd_devices", "ceph_osd_filter", "ceph_external", "ceph_ansible")

@@ -13,10 +13,10 @@ import ssl
 from collections.abc import Iterator
 from ipaddress import ip_address
 
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
+from ..common.schema import Problems
+from .inventory import Inventory
 
 _NAME = re.compile(r"([a-z0-9][a-z0-9-]*\.)*[a-z][a-z0-9-]*", re.IGNORECASE | re.ASCII)
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 
-from ansible_collections.cairn.hci.plugins.module_utils.basics import majority
+from ...module_utils.base.basics import majority
 
 
 def spread_votes(kept: Sequence[str], candidates: Iterable[str], count: int, domains: Mapping[str, str]) -> list[str]:

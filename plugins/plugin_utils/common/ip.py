@@ -13,8 +13,8 @@ from collections.abc import Iterable
 from functools import lru_cache
 from typing import TypeAlias
 
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import ResourceError
 
 Address: TypeAlias = "ipaddress.IPv4Address | ipaddress.IPv6Address"
 Interface: TypeAlias = "ipaddress.IPv4Interface | ipaddress.IPv6Interface"

@@ -16,9 +16,9 @@ from collections.abc import Iterable
 from importlib import import_module
 from types import ModuleType
 
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import ResourceError
+from . import ip
 
 _KERNELS = re.compile(r"[0-9a-f]{2}(:[0-9a-f]{2}){5}")
 # netaddr would also take a number with a digit too few, such as the one that YAML makes of 52:54:00:12:34:56.

@@ -11,8 +11,8 @@ from __future__ import annotations
 from collections.abc import Container, Mapping
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object, ResourceError
 
 RENAMED = {
     "ha_domain": "ha_failure_domain",

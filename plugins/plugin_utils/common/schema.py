@@ -18,10 +18,11 @@ from typing import Any
 
 from ansible.module_utils.common.text.converters import to_text
 from ansible.module_utils.common.validation import check_type_bool, check_type_float, check_type_int
-from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem, mistake, record_of
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import RENAMED, new_name
+
+from ...module_utils.base.problem import Problem, mistake, record_of
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.base.units import format_size, parse_size
+from .renamed import RENAMED, new_name
 
 PREFIXES = (
     *("base_", "network_", "ceph_", "libvirt_", "vm_", "ha_", "backup_"),

@@ -12,7 +12,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.health.nodes import MAKE_ROOM
+from ...module_utils.cluster.health.nodes import MAKE_ROOM
 
 # Words in the errors of Ansible, ssh, sudo and su, and what they mean. The first match counts.
 SILENCE = (

@@ -13,10 +13,11 @@ from pathlib import Path
 
 import yaml
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.cairn.hci.plugins.module_utils.ceph import key as ceph_key
-from ansible_collections.cairn.hci.plugins.module_utils.ceph import pool as ceph_pool
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import DEFAULT_POOL, POOLS, Schema
+
+from ...module_utils.base.resource import Object
+from ...module_utils.engines.ceph import key as ceph_key
+from ...module_utils.engines.ceph import pool as ceph_pool
+from .schema import DEFAULT_POOL, POOLS, Schema
 
 ROLES = Path(__file__).resolve().parents[3] / "roles"
 SPECS = "meta/argument_specs.yml"

@@ -13,15 +13,15 @@ import re
 import uuid
 from collections.abc import Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import is_host
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import storage_interface
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import check_once
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, attempt, or_none
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import EvpnPlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
+from ...module_utils.base.units import is_host
+from ..cluster.addresses import storage_interface
+from ..cluster.checks import check_once
+from ..cluster.inventory import Inventory, attempt, or_none
+from ..cluster.plan_types import EvpnPlan
+from ..common import ip
+from ..common.schema import Problems, some
 
 # The role network writes it before it installs FRR, which servers may have for other purposes.
 FRR_UNIT = "/etc/systemd/system/frr.service.d/cairn.conf"

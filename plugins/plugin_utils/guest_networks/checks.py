@@ -12,33 +12,19 @@ import re
 from collections.abc import Iterator
 from itertools import combinations
 
-from ansible_collections.cairn.hci.plugins.module_utils.ovn.addresses import (
-    host_number,
-    is_translated,
-    same_host,
-    usable_numbers,
-)
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import node_addresses
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import check_once
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, attempt
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks, listed
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import ENDS, parse_groups
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.plan import (
-    plan_balancer,
-    plan_ports,
-    router_addresses,
-    router_gateways,
-    undeclared,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.protection import (
-    check_undeclared,
-    protected_interfaces,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import vm_nics
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
+from ...module_utils.engines.ovn.addresses import host_number, is_translated, same_host, usable_numbers
+from ..cluster.addresses import node_addresses
+from ..cluster.checks import check_once
+from ..cluster.inventory import Inventory, Machine, attempt
+from ..cluster.networks import VmNetworks, listed
+from ..common import ip
+from ..common.schema import Problems, nearest, some
+from ..vm.nics import vm_nics
+from .groups import ENDS, parse_groups
+from .plan import plan_balancer, plan_ports, router_addresses, router_gateways, undeclared
+from .protection import check_undeclared, protected_interfaces
 
 VARIABLES = ("network_isolated", "network_routers", "network_security_groups", "network_balancers")
 _NAME = re.compile(r"[a-z][a-z0-9_-]*", re.IGNORECASE)

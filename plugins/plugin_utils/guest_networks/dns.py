@@ -10,17 +10,17 @@ from __future__ import annotations
 
 import re
 
-from ansible_collections.cairn.hci.plugins.module_utils.ovn.addresses import same_host
-from ansible_collections.cairn.hci.plugins.module_utils.ovn.names import label
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import check_once
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, attempt
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import DnsPlan, NodePlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import vm_nics
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import ResourceError
+from ...module_utils.engines.ovn.addresses import same_host
+from ...module_utils.engines.ovn.names import label
+from ..cluster.checks import check_once
+from ..cluster.inventory import Inventory, Machine, attempt
+from ..cluster.networks import VmNetworks
+from ..cluster.plan_types import DnsPlan, NodePlan
+from ..common import ip
+from ..common.schema import Problems
+from ..vm.nics import vm_nics
 
 DOMAIN = "internal"  # reserved for private use by ICANN
 _ZONE = re.compile(r"([a-z0-9]([a-z0-9-]*[a-z0-9])?\.)+[a-z][a-z0-9-]*[a-z0-9]", re.IGNORECASE)

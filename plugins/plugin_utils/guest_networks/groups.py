@@ -11,12 +11,12 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake, record_of
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Refusal, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip, notations
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import nearest
+from ...module_utils.base.problem import mistake, record_of
+from ...module_utils.base.resource import Object, Refusal, ResourceError
+from ..cluster.inventory import Inventory
+from ..cluster.networks import VmNetworks
+from ..common import ip, notations
+from ..common.schema import nearest
 
 # What the rules of each option call their other end.
 ENDS = {"allow": "from", "send": "to"}

@@ -13,26 +13,19 @@ from __future__ import annotations
 
 from typing import TypeAlias
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac, spare_mac
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    Machine,
-    answers,
-    first_pool,
-    homes,
-    is_blind,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import LeasePlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.notations import mac_address
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.pools import read_pools
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import macs, past
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import known_images
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import nic_names
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
+from ...module_utils.engines.libvirt.options import derive_mac, spare_mac
+from ..cluster.inventory import Inventory, Machine, answers, first_pool, homes, is_blind
+from ..cluster.networks import VmNetworks
+from ..cluster.plan_types import LeasePlan
+from ..common import ip
+from ..common.notations import mac_address
+from ..common.schema import Problems
+from ..vm import macs, past
+from ..vm.disks import known_images
+from ..vm.nics import nic_names
+from .pools import read_pools
 
 # The address of each interface, by VM.
 Records: TypeAlias = dict[str, dict[str, str]]

@@ -26,28 +26,20 @@ import ipaddress
 import itertools
 from collections.abc import Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.ovn.addresses import is_translated
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import existing_links, links_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import monitors
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import (
-    DEFAULT_MTU,
-    VmNetworks,
-    listed,
-    narrowest,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import OvnPlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import nearest, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.dns import dns_domain
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import parse_groups, parse_port
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.protection import (
-    protected_interfaces,
-    with_members_outside,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import vm_nics
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.engines.ovn.addresses import is_translated
+from ..cluster.addresses import existing_links, links_of
+from ..cluster.inventory import Inventory
+from ..cluster.monitors import monitors
+from ..cluster.networks import DEFAULT_MTU, VmNetworks, listed, narrowest
+from ..cluster.plan_types import OvnPlan
+from ..common import ip
+from ..common.schema import nearest, some
+from ..vm.nics import vm_nics
+from .dns import dns_domain
+from .groups import parse_groups, parse_port
+from .protection import protected_interfaces, with_members_outside
 
 # Nodes that can run a router. Each sends a heartbeat to all others.
 GATEWAYS = 5

@@ -18,8 +18,9 @@ from pathlib import Path
 
 from ansible import constants
 from ansible.utils.display import Display
-from ansible_collections.cairn.hci.plugins.module_utils.node.managed import POOL_ADDRESSES
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+
+from ...module_utils.base.resource import Object
+from ...module_utils.engines.node.managed import POOL_ADDRESSES
 
 # Seconds for a node that accepts the connection, but hangs.
 PATIENCE = 20

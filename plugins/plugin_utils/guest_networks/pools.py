@@ -12,13 +12,13 @@ import hashlib
 from collections.abc import Container, Iterable, Iterator
 from dataclasses import dataclass
 
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import node_addresses
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, attempt
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetwork, VmNetworks, listed
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip, notations
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import ResourceError
+from ..cluster.addresses import node_addresses
+from ..cluster.inventory import Inventory, attempt
+from ..cluster.networks import VmNetwork, VmNetworks, listed
+from ..common import ip, notations
+from ..common.schema import Problems
 
 
 @dataclass

@@ -13,18 +13,18 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.network.firewall_rules import matches, nft_set
-from ansible_collections.cairn.hci.plugins.module_utils.ovn.addresses import same_host
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, answers, homes
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import GroupsPlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import parse_groups
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import known_images
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import vm_nics
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
+from ...module_utils.engines.network.firewall_rules import matches, nft_set
+from ...module_utils.engines.ovn.addresses import same_host
+from ..cluster.inventory import Inventory, answers, homes
+from ..cluster.networks import VmNetworks
+from ..cluster.plan_types import GroupsPlan
+from ..common import ip
+from ..common.schema import some
+from ..vm.disks import known_images
+from ..vm.nics import vm_nics
+from .groups import parse_groups
 
 KEPT = ("vm", "mac", "tap", "network", "groups", "isolated", "floating")
 

@@ -14,18 +14,18 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.ovn.addresses import is_translated, same_host
-from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import port_name
-from ansible_collections.cairn.hci.plugins.module_utils.ovn.rows import router_mac, version_of
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import nearest, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import parse_groups, parse_port
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.plan import plan
-from ansible_collections.cairn.hci.plugins.plugin_utils.reports.guest_networks import rule_text
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import vm_nics
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.engines.ovn.addresses import is_translated, same_host
+from ...module_utils.engines.ovn.port import port_name
+from ...module_utils.engines.ovn.rows import router_mac, version_of
+from ..cluster.inventory import Inventory
+from ..cluster.networks import VmNetworks
+from ..common import ip
+from ..common.schema import nearest, some
+from ..reports.guest_networks import rule_text
+from ..vm.nics import vm_nics
+from .groups import parse_groups, parse_port
+from .plan import plan
 
 OUTSIDE = "the outside network"
 

@@ -11,34 +11,19 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import Affinity, NodeSize
-from ansible_collections.cairn.hci.plugins.module_utils.health.pacemaker import acceptance
-from ansible_collections.cairn.hci.plugins.module_utils.node.redfish import system_id
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import VmNeeds
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.spare_capacity import SpareCapacity
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import check_once
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    Machine,
-    answers,
-    known,
-    or_none,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import is_remote, monitors
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha import domains, schedule, ups
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import (
-    PORTS,
-    full_members,
-    levels,
-    node_ids,
-    pinned,
-    protected,
-    tested_bmcs,
-    watchdog,
-)
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
+from ...module_utils.cluster.capacity.model import Affinity, NodeSize
+from ...module_utils.cluster.health.pacemaker import acceptance
+from ...module_utils.engines.node.redfish import system_id
+from ..capacity.placement import VmNeeds
+from ..capacity.spare_capacity import SpareCapacity
+from ..cluster.checks import check_once
+from ..cluster.inventory import Inventory, Machine, answers, known, or_none
+from ..cluster.monitors import is_remote, monitors
+from ..common.schema import Problems, nearest, some
+from . import domains, schedule, ups
+from .plan import PORTS, full_members, levels, node_ids, pinned, protected, tested_bmcs, watchdog
 
 # A label is part of the IDs of the CIB.
 _LABEL = re.compile(r"[a-z0-9][a-z0-9._-]*", re.IGNORECASE)

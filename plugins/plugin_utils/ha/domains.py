@@ -11,13 +11,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.crush import ROOT
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, or_none
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import is_remote, monitors
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.votes import indispensable
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import mark_is_enough, node_ids, watchdog
+from ...module_utils.base.problem import mistake
+from ...module_utils.engines.ceph.crush import ROOT
+from ..cluster.inventory import Inventory, Machine, or_none
+from ..cluster.monitors import is_remote, monitors
+from ..cluster.votes import indispensable
+from ..common.schema import Problems, some
+from .plan import mark_is_enough, node_ids, watchdog
 
 # What CRUSH accepts, without the names of its OSDs.
 _BUCKET = re.compile(r"(?!osd\.)[A-Za-z0-9][A-Za-z0-9._-]*")

@@ -13,16 +13,16 @@ import itertools
 import math
 from collections.abc import Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import NodeSize
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import MIB
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import is_remote, monitors
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import FencingPlan, HaPlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.votes import indispensable, spread_votes
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha import ups
-from ansible_collections.cairn.hci.plugins.plugin_utils.read import bmc_pins
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.base.units import MIB
+from ...module_utils.cluster.capacity.model import NodeSize
+from ..cluster.inventory import Inventory, Machine
+from ..cluster.monitors import is_remote, monitors
+from ..cluster.plan_types import FencingPlan, HaPlan
+from ..cluster.votes import indispensable, spread_votes
+from ..read import bmc_pins
+from . import ups
 
 STORAGE = "fence-storage"
 # The only name that pacemaker-fenced accepts for a watchdog (its daemons/fenced/fenced_commands.c).
@@ -32,7 +32,7 @@ PORTS = {"ipmi": 623, "redfish": 443}
 BMC_TIMEOUT = 20
 # Seconds that VMs wait for a BMC before they wait for the watchdog, if nobody can have noticed that it is dead.
 BMC_WAIT = {"ipmi": 5, "redfish": 15}
-# Seconds of a node's silence in which that is noticed (DEAD in agent/silence.py).
+# Seconds of a node's silence in which that is noticed (DEAD in programs/agent/silence.py).
 DEAD_BMC_SECONDS = 4
 # Seconds between the agent's timeout and Pacemaker's.
 MARGIN = 2

@@ -10,13 +10,13 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils import hours
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, or_none
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import monitors
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import node_ids, protected
+from ...module_utils.base import hours
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import ResourceError
+from ..cluster.inventory import Inventory, Machine, or_none
+from ..cluster.monitors import monitors
+from ..common.schema import Problems, some
+from .plan import node_ids, protected
 
 # The fewest full members of which one can sleep, and another one fail.
 VOTES = 5

@@ -11,11 +11,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
+from ..cluster.inventory import Inventory, Machine
+from ..common import ip
+from ..common.schema import Problems, nearest
 
 _NAME = re.compile(r"[a-z0-9][a-z0-9._-]*", re.IGNORECASE)
 # The node with the UPS may be off before the others, so the UPS waits before it cuts its output.

@@ -18,7 +18,8 @@ from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.utils.path import unfrackpath
 from ansible.vars.hostvars import HostVars, HostVarsVars
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals.access import required
+
+from .access import required
 
 # A run with a part of the inventory would do harm, so none starts without this check.
 IS_WHOLE = "check that it has read the whole inventory"

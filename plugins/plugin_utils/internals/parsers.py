@@ -18,7 +18,8 @@ from ansible.inventory.data import InventoryData
 from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.inventory.ini import InventoryModule as IniPlugin
 from ansible.plugins.inventory.yaml import InventoryModule as YamlPlugin
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals import places
+
+from . import places
 
 SECTIONS = ("hosts", "vars", "children")
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals.access import InterfaceGone, missing, optional
+from .access import InterfaceGone, missing, optional
 
 MODULE = "ansible._internal._datatag._tags"
 ORIGIN = optional(MODULE, "Origin")

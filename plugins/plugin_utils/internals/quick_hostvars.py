@@ -20,7 +20,8 @@ from ansible import constants
 from ansible.inventory.host import Host
 from ansible.plugins.loader import vars_loader
 from ansible.vars.hostvars import HostVars
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import folders_of
+
+from .inventory import folders_of
 
 # The vars plugins that allow this. In a task, host_group_vars adds only the files in host_vars to a single host, and
 # isolated_vms adds nothing.

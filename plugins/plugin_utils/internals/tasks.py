@@ -9,7 +9,8 @@ Private to the collection.
 from __future__ import annotations
 
 from ansible import constants
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals.access import required
+
+from .access import required
 
 
 def has_remarks(checked: object) -> bool:

@@ -10,17 +10,12 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.module_utils.osd import db, selection
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    Machine,
-    answers,
-    cluster_exists,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import AdoptionPlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
+from ...module_utils.engines.osd import db, selection
+from ..cluster.inventory import Inventory, Machine, answers, cluster_exists
+from ..cluster.plan_types import AdoptionPlan
+from ..common.schema import Problems
 
 # The stages in the nodes' marks. A cluster that ceph-ansible installs for us ends as `own`: it has no other clients.
 NEW, DONE = ("installing", "installed"), ("adopted", "own")

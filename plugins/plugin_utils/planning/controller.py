@@ -17,17 +17,17 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.image.format import HEAD, inspect
-from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem, mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import node_addresses
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.silence import complaint
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.specs import schema
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import plain
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import base_versions
+from ...module_utils.base.problem import Problem, mistake
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.engines.image.format import HEAD, inspect
+from ..cluster.addresses import node_addresses
+from ..cluster.inventory import Machine
+from ..common import ip
+from ..common.schema import Problems
+from ..common.silence import complaint
+from ..common.specs import schema
+from ..read.host_variables import plain
+from ..vm.plan import base_versions
 
 __all__ = ["plain", "schema"]
 SHA256 = re.compile(r"sha256:([0-9a-f]{64})", re.IGNORECASE)

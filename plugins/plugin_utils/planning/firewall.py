@@ -10,18 +10,18 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import addresses, ports
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, answers, attempt, known
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import FirewallPlan, NodePlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import notations
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import bgp
-from ansible_collections.cairn.hci.plugins.plugin_utils.planning import adoption, reserved
-from ansible_collections.cairn.hci.plugins.plugin_utils.services import plan as services
-from ansible_collections.cairn.hci.plugins.plugin_utils.services.clients import client_keys
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import macs
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object, ResourceError
+from ..cluster import addresses, ports
+from ..cluster.inventory import Inventory, answers, attempt, known
+from ..cluster.plan_types import FirewallPlan, NodePlan
+from ..common import notations
+from ..common.schema import Problems, some
+from ..guest_networks import bgp
+from ..services import plan as services
+from ..services.clients import client_keys
+from ..vm import macs
+from . import adoption, reserved
 
 VARIABLE = "network_firewall"
 # They believe the address of a sender, and need no answer to reach it.

@@ -18,16 +18,16 @@ import sys
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac, spare_mac
-from ansible_collections.cairn.hci.plugins.module_utils.ovn.addresses import same_host
-from ansible_collections.cairn.hci.plugins.module_utils.ovn.names import label
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, or_none
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import listed
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.notations import mac_address
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.dns import dns_domain
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import nic_names
+from ...module_utils.base.resource import Object
+from ...module_utils.engines.libvirt.options import derive_mac, spare_mac
+from ...module_utils.engines.ovn.addresses import same_host
+from ...module_utils.engines.ovn.names import label
+from ..cluster.inventory import Inventory, Machine, or_none
+from ..cluster.networks import listed
+from ..common import ip
+from ..common.notations import mac_address
+from ..guest_networks.dns import dns_domain
+from ..vm.nics import nic_names
 
 # The variables that decide what a VM takes of the nodes, of Ceph's pools, and of the pools of addresses.
 SHARE = (

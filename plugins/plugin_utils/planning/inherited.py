@@ -10,12 +10,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.osd.capacity import can_replace_nodes
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, answers, cluster_exists
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import monitors
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.nodes import check_clocks
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import known_images
+from ...module_utils.engines.osd.capacity import can_replace_nodes
+from ..cluster.inventory import Inventory, answers, cluster_exists
+from ..cluster.monitors import monitors
+from ..cluster.nodes import check_clocks
+from ..common.schema import Problems, some
+from ..vm.disks import known_images
 
 # Every release but 0.1 writes this file before it sets up Ceph.
 MARK = "/etc/apt/apt.conf.d/60cairn"

@@ -8,13 +8,13 @@ Private to the collection.
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.module_utils.node import pci
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import kernel_options
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, attempt
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.engines.node import pci
+from ..cluster import kernel_options
+from ..cluster.inventory import Inventory, Machine, attempt
+from ..common.schema import Problems
+from ..ha.plan import protected
 
 
 def pick_by_facts(selector: str, facts: Object) -> Object:

@@ -12,40 +12,25 @@ import uuid
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import (
-    addresses,
-    etcd,
-    kernel_options,
-    manager,
-    members,
-    networks,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.ceph import decide, decide_external
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, first_pool, known
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import choose_speaker, monitors
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import (
-    CephCluster,
-    EtcdCluster,
-    HaPlan,
-    NetworkParts,
-    NodePlan,
-    Plan,
-    StorageParts,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import bgp, dns, protection
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import plan as guest_networks
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.groups import unused_groups
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha import plan as ha_plan
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.domains import domain_notes
-from ansible_collections.cairn.hci.plugins.plugin_utils.planning import adoption, firewall, reserved
-from ansible_collections.cairn.hci.plugins.plugin_utils.planning.room import Placement, room_for_pacemaker
-from ansible_collections.cairn.hci.plugins.plugin_utils.services import plan as services
-from ansible_collections.cairn.hci.plugins.plugin_utils.storage import disks, kinds, settings
-from ansible_collections.cairn.hci.plugins.plugin_utils.storage.pools import PoolPlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup, identity, logins, mirror, storage_vms
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import VmPlan
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object, ResourceError
+from ..cluster import addresses, etcd, kernel_options, manager, members, networks
+from ..cluster.ceph import decide, decide_external
+from ..cluster.inventory import Inventory, first_pool, known
+from ..cluster.monitors import choose_speaker, monitors
+from ..cluster.plan_types import CephCluster, EtcdCluster, HaPlan, NetworkParts, NodePlan, Plan, StorageParts
+from ..guest_networks import bgp, dns, protection
+from ..guest_networks import plan as guest_networks
+from ..guest_networks.groups import unused_groups
+from ..ha import plan as ha_plan
+from ..ha.domains import domain_notes
+from ..services import plan as services
+from ..storage import disks, kinds, settings
+from ..storage.pools import PoolPlan
+from ..vm import backup, identity, logins, mirror, storage_vms
+from ..vm.plan import VmPlan
+from . import adoption, firewall, reserved
+from .room import Placement, room_for_pacemaker
 
 
 def cluster(inventory: Inventory, new_fsid: str) -> CephCluster | EtcdCluster:

@@ -16,64 +16,35 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any, TypeAlias
 
-from ansible_collections.cairn.hci.plugins.module_utils.health.nodes import silent
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.sleep import wake_first
-from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem, mistake
-from ansible_collections.cairn.hci.plugins.module_utils.units import natural
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import (
-    etcd,
-    kernel_options,
-    manager,
-    members,
-    networks,
-    nodes,
-    syslog,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.ceph import check_external, check_strangers
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import check as check_inventory
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    attempt,
-    first_pool,
-    forget_doubles,
-    known,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import Plan
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, Schema
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import bgp, dns, leases
-from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import checks as guest_networks
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha import checks as ha_checks
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import manager_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.planning import (
-    adoption,
-    controller,
-    firewall,
-    inherited,
-    pci,
-    quotas,
-    values,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.planning.plan import build, cluster
-from ansible_collections.cairn.hci.plugins.plugin_utils.planning.room import Room, node_rooms
-from ansible_collections.cairn.hci.plugins.plugin_utils.read import duplicates, inventory_sources, reader
-from ansible_collections.cairn.hci.plugins.plugin_utils.services import checks as services
-from ansible_collections.cairn.hci.plugins.plugin_utils.storage import growth, kinds, settings
-from ansible_collections.cairn.hci.plugins.plugin_utils.storage.osds import plan_osds
-from ansible_collections.cairn.hci.plugins.plugin_utils.storage.pairs import Pairs
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import (
-    backup,
-    hardware,
-    identity,
-    mirror,
-    relocation,
-    storage_vms,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.candidates import nodes_of_others
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import known_images, needed_images, wanted_images
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import Holders
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import base_name, base_versions
+from ...module_utils.base.problem import Problem, mistake
+from ...module_utils.base.units import natural
+from ...module_utils.cluster.health.nodes import silent
+from ...module_utils.cluster.pacemaker.sleep import wake_first
+from ..cluster import etcd, kernel_options, manager, members, networks, nodes, syslog
+from ..cluster.ceph import check_external, check_strangers
+from ..cluster.checks import check as check_inventory
+from ..cluster.inventory import Inventory, attempt, first_pool, forget_doubles, known
+from ..cluster.networks import VmNetworks
+from ..cluster.plan_types import Plan
+from ..common.schema import Problems, Schema
+from ..guest_networks import bgp, dns, leases
+from ..guest_networks import checks as guest_networks
+from ..ha import checks as ha_checks
+from ..internals.inventory import manager_of
+from ..read import duplicates, inventory_sources, reader
+from ..services import checks as services
+from ..storage import growth, kinds, settings
+from ..storage.osds import plan_osds
+from ..storage.pairs import Pairs
+from ..vm import backup, hardware, identity, mirror, relocation, storage_vms
+from ..vm import options as vm_options
+from ..vm.candidates import nodes_of_others
+from ..vm.disks import known_images, needed_images, wanted_images
+from ..vm.holders import Holders
+from ..vm.plan import base_name, base_versions
+from . import adoption, controller, firewall, inherited, pci, quotas, values
+from .plan import build, cluster
+from .room import Room, node_rooms
 
 # The result of node_info by node: {"node": facts}, or a failure.
 Answers: TypeAlias = Mapping[str, Mapping[str, Any] | None]

@@ -11,23 +11,16 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 from functools import partial
 
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity import quotas
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.quotas import VARIABLE, Use, size_or_zero
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    Machine,
-    answers,
-    cluster_exists,
-    or_none,
-    pools,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest
-from ansible_collections.cairn.hci.plugins.plugin_utils.planning.footprint import QUOTAS
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import is_copied, vm_disks, why_left_alone
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import origin
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import SEED
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object, ResourceError
+from ..capacity import quotas
+from ..capacity.quotas import VARIABLE, Use, size_or_zero
+from ..cluster.inventory import Inventory, Machine, answers, cluster_exists, or_none, pools
+from ..common.schema import Problems, nearest
+from ..vm.disks import is_copied, vm_disks, why_left_alone
+from ..vm.origin import origin
+from ..vm.plan import SEED
+from .footprint import QUOTAS
 
 
 def read(inventory: Inventory, groups: Mapping[str, list[str]], problems: Problems) -> dict[str, Collection[str]]:

@@ -11,17 +11,17 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping
 
-from ansible_collections.cairn.hci.plugins.module_utils.pools.san import iscsi
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import addresses
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import NodePlan, ReservedPlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import macs
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import vm_nics
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
+from ...module_utils.engines.pools.san import iscsi
+from ..cluster import addresses
+from ..cluster.inventory import Inventory, Machine
+from ..cluster.networks import VmNetworks
+from ..cluster.plan_types import NodePlan, ReservedPlan
+from ..common import ip
+from ..common.schema import Problems, nearest
+from ..vm import macs
+from ..vm.nics import vm_nics
 
 TRUSTED = "network_trusted_vms"
 # The host in each notation of mon_host, and in the repository of backups on NFS.

@@ -18,36 +18,25 @@ from functools import cache
 from itertools import islice
 from types import MappingProxyType
 
-from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import NodeSize
-from ansible_collections.cairn.hci.plugins.module_utils.capacity.rooms import Rooms
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, human, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import MEMORY_LIMIT, VmNeeds, place
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.reserve import (
-    GIB,
-    advised_reserve,
-    least_reserve,
-    overcommitted,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.spare_capacity import MOST_SENTENCES, short_seconds
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    Machine,
-    attempt,
-    cluster_exists,
-    homes,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import monitors
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.checks import check_room
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
-from ansible_collections.cairn.hci.plugins.plugin_utils.services.plan import service_memory
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import storage_vms
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.backup import restic_memory
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.candidates import needs_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import settled_pairs, written_disks
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
+from ...module_utils.base.units import format_size, human, parse_size
+from ...module_utils.cluster.capacity.model import NodeSize
+from ...module_utils.cluster.capacity.rooms import Rooms
+from ...module_utils.engines.libvirt.options import overhead
+from ..capacity.placement import MEMORY_LIMIT, VmNeeds, place
+from ..capacity.reserve import GIB, advised_reserve, least_reserve, overcommitted
+from ..capacity.spare_capacity import MOST_SENTENCES, short_seconds
+from ..cluster.inventory import Inventory, Machine, attempt, cluster_exists, homes
+from ..cluster.monitors import monitors
+from ..common.schema import Problems
+from ..ha.checks import check_room
+from ..ha.plan import protected
+from ..services.plan import service_memory
+from ..vm import storage_vms
+from ..vm.backup import restic_memory
+from ..vm.candidates import needs_of
+from ..vm.disks import settled_pairs, written_disks
 
 # Nodes with no more memory are for trying things out.
 SMALL_NODE = 32 * GIB

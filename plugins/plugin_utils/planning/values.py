@@ -12,15 +12,15 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import flavours, new_vms
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import NAME_IT
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals.parsers import SECTIONS
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import cloud_init
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.units import MIB, parse_size
+from ..cluster import flavours, new_vms
+from ..cluster.checks import NAME_IT
+from ..cluster.inventory import Inventory, Machine
+from ..common import ip
+from ..common.schema import Problems
+from ..internals.parsers import SECTIONS
+from ..vm import cloud_init
 
 # No name in DNS or in SSH's configuration looks like this, so it is an address with a mistake.
 _NO_NAME = re.compile(r"[\d.,]+|\d+[.,]\d+[.,]\d+[.,]\w*|.*[\s/:,\[\]].*", re.DOTALL)

@@ -12,10 +12,11 @@ from collections.abc import Callable, Container
 from typing import Any
 
 from ansible.errors import AnsibleLookupError, AnsibleValueOmittedError
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import spellings, with_new_names
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.specs import schema_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import plain
+
+from ...module_utils.base.resource import Object, ResourceError
+from ..common.renamed import spellings, with_new_names
+from ..common.specs import schema_of
+from .host_variables import plain
 
 
 def without_unset(spec: Object, value: Any) -> Any:

@@ -15,13 +15,8 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import PREFIXES, Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.inventory_sources import (
-    INI_SECTION,
-    composed,
-    is_ini,
-    pairs,
-)
+from ..common.schema import PREFIXES, Problems
+from .inventory_sources import INI_SECTION, composed, is_ini, pairs
 
 # In the line of a host, a comment needs no space before it.
 _CUT = re.compile(r"""(?:[^"'#]|"[^"]*"|'[^']*')*?\s(\w+)=[^\s"'#]*#""")

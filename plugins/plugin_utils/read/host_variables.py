@@ -18,8 +18,9 @@ from ansible.errors import AnsibleError, AnsibleValueOmittedError
 from ansible.parsing.vault import EncryptedString
 from ansible.template import Templar
 from ansible.vars.hostvars import HostVarsVars
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import as_written, loader_of
+
+from ...module_utils.base.resource import ResourceError
+from ..internals.inventory import as_written, loader_of
 
 # The limits of one variable. YAML's aliases can make a few lines endless.
 MOST_LEVELS = 32

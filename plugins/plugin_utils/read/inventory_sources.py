@@ -19,18 +19,13 @@ from typing import Any
 import yaml
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import PREFIXES
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import (
-    folders_of,
-    is_ignored,
-    loader_of,
-    parsed_files,
-    sources_of,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals.parsers import SECTIONS, ini_fault, yaml_fault
-from ansible_collections.cairn.hci.plugins.plugin_utils.read import vars_files
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.vars_files import in_file
+
+from ...module_utils.base.problem import Problem
+from ..common.schema import PREFIXES
+from ..internals.inventory import folders_of, is_ignored, loader_of, parsed_files, sources_of
+from ..internals.parsers import SECTIONS, ini_fault, yaml_fault
+from . import vars_files
+from .vars_files import in_file
 
 GROUPS = ("nodes", "vms", "storage_vms", "manager")
 YAML = (".yml", ".yaml", ".json")

@@ -20,10 +20,11 @@ from typing import Any, NamedTuple
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.utils.display import Display
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals import places
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals.places import Place, place_of
+
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
+from ..internals import places
+from ..internals.places import Place, place_of
 
 # Texts that only name something else in the inventory, and work as long as they are misread alike.
 LABELS = {

@@ -12,8 +12,8 @@ from collections.abc import Callable
 from functools import cache
 from typing import Any, TypeAlias
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.specs import ROLES, parsed
+from ...module_utils.base.resource import Object
+from ..common.specs import ROLES, parsed
 
 # Returns a checked variable of one node.
 Read: TypeAlias = Callable[[str], Any]

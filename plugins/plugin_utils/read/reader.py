@@ -16,30 +16,22 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.utils.display import Display
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import flavours
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import MOST_HOSTS, Machine, attempt
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.playbook_names import as_called
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import (
-    RENAMED,
-    new_name,
-    rename_warnings,
-    with_new_names,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import POOLS, Problems, Schema
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import (
-    folders_of,
-    loader_of,
-    manager_of,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals.quick_hostvars import quick
-from ansible_collections.cairn.hci.plugins.plugin_utils.read import servers, vars_files
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables, leaves, plain
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.literals import Finding, Literals
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.variable_names import Names
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.way import FROM_POOL
+
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object, ResourceError
+from ..cluster import flavours
+from ..cluster.inventory import MOST_HOSTS, Machine, attempt
+from ..common import ip
+from ..common.playbook_names import as_called
+from ..common.renamed import RENAMED, new_name, rename_warnings, with_new_names
+from ..common.schema import POOLS, Problems, Schema
+from ..internals.inventory import folders_of, loader_of, manager_of
+from ..internals.quick_hostvars import quick
+from . import servers, vars_files
+from .host_variables import HostVariables, leaves, plain
+from .literals import Finding, Literals
+from .variable_names import Names
+from .way import FROM_POOL
 
 # Each with its other name, which Ansible honours, too.
 LOGIN = (

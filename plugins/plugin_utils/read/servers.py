@@ -11,9 +11,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import check_server
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import ResourceError
+from ...module_utils.base.units import check_server
 
 # Each variable with its option that has the server, or none if the variable itself has it. Pools check their own.
 # So does the manager for manager_clusters, where a wrong entry must not cost the others.

@@ -17,13 +17,14 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 import yaml
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import CLUSTER_WIDE
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import or_none
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import new_name
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import AMERICAN, PREFIXES, Problems, Schema, slip
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import extra_variables
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables, plain
+
+from ...module_utils.base.problem import mistake
+from ..cluster.checks import CLUSTER_WIDE
+from ..cluster.inventory import or_none
+from ..common.renamed import new_name
+from ..common.schema import AMERICAN, PREFIXES, Problems, Schema, slip
+from ..internals.inventory import extra_variables
+from .host_variables import HostVariables, plain
 
 VERBS = Path(__file__).resolve().parents[3] / "playbooks/vars/verbs.yml"
 OWN = "Rename it if it is your own."

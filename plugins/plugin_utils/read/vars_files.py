@@ -17,9 +17,10 @@ from ansible.errors import AnsibleParserError
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import is_encrypted_file
-from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import loader_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals.places import place_of
+
+from ...module_utils.base.problem import Problem
+from ..internals.inventory import loader_of
+from ..internals.places import place_of
 
 FOLDER = re.compile(r"(group|host)s?[-_. ]?vars?", re.IGNORECASE)
 ENDINGS = (".yml", ".yaml", ".json")

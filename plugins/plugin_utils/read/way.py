@@ -15,8 +15,9 @@ from typing import Any
 from ansible import constants, context
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.template import trust_as_template
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
+
+from ...module_utils.base.resource import ResourceError
+from ..common import ip
 
 PROXY = trust_as_template("{{ hostvars | cairn.hci.proxy_command(groups['nodes']) }}")
 # What the connection plugin ssh reads, except for the variable that inventories usually set themselves.

@@ -10,9 +10,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup.expiry import rules
-from ansible_collections.cairn.hci.plugins.module_utils.backup.schedule import NEVER
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ...module_utils.base.resource import Object
+from ...module_utils.verbs.backup.expiry import rules
+from ...module_utils.verbs.backup.schedule import NEVER
 
 POWER = {"running": "starts", "stopped": "shuts down", "paused": "is paused"}
 # The modules that define VMs, and those that make their disks.

@@ -11,9 +11,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import is_users_own, spellings
-from ansible_collections.cairn.hci.plugins.plugin_utils.reports.status import table
+from ...module_utils.base.resource import Object
+from ..common.renamed import is_users_own, spellings
+from .status import table
 
 HEADERS = {
     "networks": ("ISOLATED NETWORK", "RANGE", "ROUTER", "OUTSIDE", "THROUGH"),

@@ -14,19 +14,19 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import UTC, datetime
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.health.codes import problem
-from ansible_collections.cairn.hci.plugins.module_utils.health.nodes import NOTICE_DAYS, certificate_problems, silent
-from ansible_collections.cairn.hci.plugins.module_utils.health.pacemaker import SILENT
-from ansible_collections.cairn.hci.plugins.module_utils.health.vms import lost_problems, missing_volumes, stored_names
-from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import silence
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import node_facts
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.way import is_hidden, through
-from ansible_collections.cairn.hci.plugins.plugin_utils.reports.guest_networks import network_tables
-from ansible_collections.cairn.hci.plugins.plugin_utils.reports.status import sleep_state, status
+from ...module_utils.base.problem import Problem
+from ...module_utils.base.resource import Object
+from ...module_utils.base.units import parse_size
+from ...module_utils.cluster.health.codes import problem
+from ...module_utils.cluster.health.nodes import NOTICE_DAYS, certificate_problems, silent
+from ...module_utils.cluster.health.pacemaker import SILENT
+from ...module_utils.cluster.health.vms import lost_problems, missing_volumes, stored_names
+from ..common import silence
+from ..common.schema import some
+from ..read.host_variables import node_facts
+from ..read.way import is_hidden, through
+from .guest_networks import network_tables
+from .status import sleep_state, status
 
 Hosts = Mapping[str, Any]
 Groups = Mapping[str, list[str]]

@@ -8,16 +8,10 @@ Private to the collection.
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.module_utils.units import human
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import (
-    AdoptionPlan,
-    HaPlan,
-    NodePlan,
-    Plan,
-    VmSummary,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
-from ansible_collections.cairn.hci.plugins.plugin_utils.reports.status import table
+from ...module_utils.base.units import human
+from ..cluster.plan_types import AdoptionPlan, HaPlan, NodePlan, Plan, VmSummary
+from ..common.schema import some
+from .status import table
 
 # If there are more VMs, only those that change are shown.
 MANY = 30

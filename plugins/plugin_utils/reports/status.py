@@ -11,29 +11,19 @@ from __future__ import annotations
 from collections.abc import Container, Iterable, Mapping
 from datetime import datetime
 
-from ansible_collections.cairn.hci.plugins.module_utils.health.ceph import SILENT, remedies
-from ansible_collections.cairn.hci.plugins.module_utils.health.etcd import etcd_problems
-from ansible_collections.cairn.hci.plugins.module_utils.health.nodes import own_problems
-from ansible_collections.cairn.hci.plugins.module_utils.health.pacemaker import (
-    fails,
-    level_problems,
-    maintenance_problems,
-    migration_problems,
-)
-from ansible_collections.cairn.hci.plugins.module_utils.health.pools import (
-    SeenPool,
-    pool_cells,
-    pool_problems,
-    seen_pools,
-)
-from ansible_collections.cairn.hci.plugins.module_utils.health.vms import domain_problems
-from ansible_collections.cairn.hci.plugins.module_utils.health.work import work_problems
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.migration_progress import progress_line
-from ansible_collections.cairn.hci.plugins.module_utils.node.causes import merged
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import SERVICE, resource_id
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.sleep import OUT
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import aligned, human
+from ...module_utils.base.resource import Object
+from ...module_utils.base.units import aligned, human
+from ...module_utils.cluster.health.ceph import SILENT, remedies
+from ...module_utils.cluster.health.etcd import etcd_problems
+from ...module_utils.cluster.health.nodes import own_problems
+from ...module_utils.cluster.health.pacemaker import fails, level_problems, maintenance_problems, migration_problems
+from ...module_utils.cluster.health.pools import SeenPool, pool_cells, pool_problems, seen_pools
+from ...module_utils.cluster.health.vms import domain_problems
+from ...module_utils.cluster.health.work import work_problems
+from ...module_utils.cluster.pacemaker.cib import SERVICE, resource_id
+from ...module_utils.cluster.pacemaker.sleep import OUT
+from ...module_utils.engines.libvirt.migration_progress import progress_line
+from ...module_utils.engines.node.causes import merged
 
 
 def table(header: tuple[str, ...], rows: Iterable[tuple[object, ...]]) -> list[str]:

@@ -15,7 +15,8 @@ from dataclasses import dataclass
 from ansible import constants
 from ansible.plugins.loader import connection_loader
 from ansible.utils.display import Display
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.playbook_names import called_by_name
+
+from ..common.playbook_names import called_by_name
 
 
 @dataclass(frozen=True)

@@ -18,11 +18,13 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible_collections.cairn.hci.plugins.module_utils import calls, library, steps
-from ansible_collections.cairn.hci.plugins.module_utils.module import Entry
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals.tasks import has_remarks, secrets_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import plain
+
+from ...module_utils.base import calls, library
+from ...module_utils.base.module import Entry
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.programs import steps
+from ..internals.tasks import has_remarks, secrets_of
+from ..read.host_variables import plain
 
 MODULES = "ansible_collections.cairn.hci.plugins.modules"
 # The internal modules, which tasks call through cairn.hci.step.
@@ -79,7 +81,7 @@ def called(action: str, arguments: Object) -> tuple[str, Object]:
     if len(arguments) != 1 or name not in STEPS or not isinstance(options or {}, Mapping):
         raise ResourceError(
             f"cairn.hci.step got {', '.join(map(str, arguments)) or 'nothing'}; "
-            "give it one step of plugins/module_utils/steps, with a dictionary of that step's options."
+            "give it one step of plugins/module_utils/programs/steps, with a dictionary of that step's options."
         )
     return name, dict(options or {})
 

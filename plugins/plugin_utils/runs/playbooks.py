@@ -13,9 +13,10 @@ import sys
 
 from ansible.utils.color import ANSIBLE_COLOR
 from ansible.utils.display import Display
-from ansible_collections.cairn.hci.plugins.module_utils.command import start
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.playbook_names import PLAYBOOKS, called_by_name
-from ansible_collections.cairn.hci.plugins.plugin_utils.runs import ansible_settings
+
+from ...module_utils.base.command import start
+from ..common.playbook_names import PLAYBOOKS, called_by_name
+from . import ansible_settings
 
 
 def play(name: str, *words: str) -> bool:

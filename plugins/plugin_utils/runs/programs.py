@@ -12,11 +12,11 @@ import hashlib
 import re
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.module_utils import library
+from ...module_utils.base import library
 
-FOLDER, PACKAGE = Path(library.__file__).parent, library.INSIDE.replace("/", ".")
+FOLDER, PACKAGE = library.FOLDER, library.INSIDE.replace("/", ".")
 # Much faster than parsing the files, which each run would do for each node.
-IMPORT = re.compile(rf"^ *from {re.escape(PACKAGE)}([\w.]*) import (\([^)]*\)|.*)", re.MULTILINE)
+IMPORT = re.compile(r"^ *from (\.+)([\w.]*) import (\([^)]*\)|.*)", re.MULTILINE)
 LAUNCHER = """\
 #!/usr/bin/python3 -{flags}
 # Written by cairn.hci.{version}
@@ -34,18 +34,19 @@ if __name__ == "__main__":
 
 
 def needed(*programs: str) -> dict[str, bytes]:
-    """Return the files of programs such as `agent.guard`, and all of ours that they import, by their names."""
+    """Return the files of programs such as `programs.agent.guard`, and all of ours that they import, by their names."""
     found: dict[str, bytes] = {}
-    left = list(programs)
+    left = [Path(*program.split(".")) for program in programs]
     while left:
-        name = left.pop().strip(".").replace(".", "/") + ".py"
-        if name not in found:
+        file = left.pop()
+        if (name := f"{file}.py") not in found:
             found[name] = (FOLDER / name).read_bytes()
-            for module, names in IMPORT.findall(found[name].decode()):
-                if (FOLDER / module.lstrip(".").replace(".", "/")).is_dir():
-                    left += [f"{module}.{one}" for one in re.findall(r"(\w+)(?: as \w+)?", names)]
+            for dots, module, names in IMPORT.findall(found[name].decode()):
+                source = file.parents[len(dots) - 1].joinpath(*module.split("."))
+                if (FOLDER / source).is_dir():
+                    left += [source / one for one in re.findall(r"(\w+)(?: as \w+)?", names)]
                 else:
-                    left.append(module)
+                    left.append(source)
     return dict(sorted(found.items()))
 
 

@@ -23,8 +23,9 @@ from typing import Any
 
 from ansible import constants, context
 from ansible.utils.display import Display
-from ansible_collections.cairn.hci.plugins.module_utils.node import lock
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+
+from ...module_utils.base.resource import Object
+from ...module_utils.engines.node import lock
 
 # ansible-playbook creates this directory for each run, and removes it at the end, unless it is killed.
 RUN = Path(constants.DEFAULT_LOCAL_TMP)

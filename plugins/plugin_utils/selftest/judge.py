@@ -11,22 +11,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from ansible_collections.cairn.hci.plugins.module_utils.benchmark.verdict import figure_text, slow_findings
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.bmc import bmc_result
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.disks import pool_guest
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.paths import Path, packet_results, port_results
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import (
-    PARTS,
-    PLANNED,
-    WARNING,
-    failed,
-    from_error,
-    held,
-    record,
-    skipped,
-)
-from ansible_collections.cairn.hci.plugins.module_utils.units import natural
+from ...module_utils.base.resource import Object
+from ...module_utils.base.units import natural
+from ...module_utils.programs.selftest.bmc import bmc_result
+from ...module_utils.programs.selftest.disks import pool_guest
+from ...module_utils.programs.selftest.paths import Path, packet_results, port_results
+from ...module_utils.programs.selftest.results import PARTS, PLANNED, WARNING, failed, from_error, held, record, skipped
+from ...module_utils.verbs.benchmark.verdict import figure_text, slow_findings
 
 SIGNAL = re.compile(r"\b(Aborted|Segmentation fault|Bus error)\b")
 SLOW_REMEDY = "Compare it with its peers; docs/handbook/maintenance/benchmark.md says what to look for."

@@ -10,11 +10,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import failed, skipped
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, or_none
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import DEFAULT_MTU, VmNetworks
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.trunks import tagged
+from ...module_utils.base.resource import Object
+from ...module_utils.programs.selftest.results import failed, skipped
+from ..cluster.inventory import Inventory, Machine, or_none
+from ..cluster.networks import DEFAULT_MTU, VmNetworks
+from ..vm.trunks import tagged
 
 GENEVE, VXLAN = 6081, 4789
 # The guests speak IPv6 (RFC 8200, section 5).

@@ -12,21 +12,15 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from ansible_collections.cairn.hci.plugins.module_utils.benchmark.network import node_pairs
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.sleep import wake_first
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import (
-    PARTS,
-    WITH_GUESTS,
-    failed,
-    skip_part,
-    skipped,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, default_pool, known
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import is_remote
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.receivers import receivers as declared_receivers
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import store_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.selftest.networks import guest_networks, storage_network
+from ...module_utils.base.resource import Object
+from ...module_utils.cluster.pacemaker.sleep import wake_first
+from ...module_utils.programs.selftest.results import PARTS, WITH_GUESTS, failed, skip_part, skipped
+from ...module_utils.verbs.benchmark.network import node_pairs
+from ..cluster.inventory import Inventory, Machine, default_pool, known
+from ..cluster.monitors import is_remote
+from ..cluster.receivers import receivers as declared_receivers
+from ..cluster.store import store_of
+from .networks import guest_networks, storage_network
 
 CLEANUP = "cleanup"
 

@@ -12,18 +12,12 @@ from collections import Counter
 from collections.abc import Sequence
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.module_utils.benchmark.verdict import figure_text
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import (
-    FAILED,
-    HELD,
-    PLANNED,
-    SKIPPED,
-    TITLES,
-    WARNING,
-)
-from ansible_collections.cairn.hci.plugins.module_utils.units import aligned
 from jinja2 import Environment, StrictUndefined
+
+from ...module_utils.base.resource import Object
+from ...module_utils.base.units import aligned
+from ...module_utils.programs.selftest.results import FAILED, HELD, PLANNED, SKIPPED, TITLES, WARNING
+from ...module_utils.verbs.benchmark.verdict import figure_text
 
 PAGE = Path(__file__).resolve().parents[3] / "roles/selftest/templates/page.html.j2"
 COUNTED = {HELD: "held", FAILED: "failed", WARNING: "with a warning", SKIPPED: "skipped", PLANNED: "would be tried"}

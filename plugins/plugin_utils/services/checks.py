@@ -11,19 +11,19 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import SERVED
-from ansible_collections.cairn.hci.plugins.module_utils.certificates import load_certificate, load_key
-from ansible_collections.cairn.hci.plugins.module_utils.network.guard import FLOATING
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.services.cib import GATEWAYS
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import addresses
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import NODE_NAME, check_once
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, attempt
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip, notations
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest
-from ansible_collections.cairn.hci.plugins.plugin_utils.services import plan as services
-from ansible_collections.cairn.hci.plugins.plugin_utils.services.clients import client_pools
+from ...module_utils.base.certificates import load_certificate, load_key
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
+from ...module_utils.cluster.services.cib import GATEWAYS
+from ...module_utils.engines.ceph.connection import SERVED
+from ...module_utils.engines.network.guard import FLOATING
+from ..cluster import addresses
+from ..cluster.checks import NODE_NAME, check_once
+from ..cluster.inventory import Inventory, Machine, attempt
+from ..common import ip, notations
+from ..common.schema import Problems, nearest
+from . import plan as services
+from .clients import client_pools
 
 _NAME = re.compile(r"[a-z][a-z0-9-]{1,38}[a-z0-9]")
 _ONLY_FOR = {"shares": "cephfs", "read_only": "cephfs", "access_key": "s3", "hosts": "xcpng"}

@@ -10,8 +10,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.connection import SERVED
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ...module_utils.base.resource import Object
+from ...module_utils.engines.ceph.connection import SERVED
 
 FILE_SYSTEM = "shares"
 METADATA_POOL, DATA_POOL = "shares.meta", "shares.data"

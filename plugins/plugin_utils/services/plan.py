@@ -10,20 +10,13 @@ from __future__ import annotations
 
 import zlib
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, given
-from ansible_collections.cairn.hci.plugins.module_utils.services.cib import GATEWAYS
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, answers, first_pool
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.monitors import monitors
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import ServicesPlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import notations
-from ansible_collections.cairn.hci.plugins.plugin_utils.services.clients import (
-    DATA_POOL,
-    FILE_SYSTEM,
-    METADATA_POOL,
-    client_keys,
-    client_pools,
-    share_caps,
-)
+from ...module_utils.base.resource import Object, given
+from ...module_utils.cluster.services.cib import GATEWAYS
+from ..cluster.inventory import Inventory, answers, first_pool
+from ..cluster.monitors import monitors
+from ..cluster.plan_types import ServicesPlan
+from ..common import notations
+from .clients import DATA_POOL, FILE_SYSTEM, METADATA_POOL, client_keys, client_pools, share_caps
 
 # A node has a daemon as long as it has this file.
 UNITS = {

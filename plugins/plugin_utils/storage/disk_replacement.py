@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ...module_utils.base.resource import Object
 
 
 @dataclass(frozen=True)

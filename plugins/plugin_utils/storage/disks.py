@@ -8,13 +8,13 @@ Private to the collection.
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.module_utils.disk import eligibility
-from ansible_collections.cairn.hci.plugins.module_utils.disk.block_device import matches_filter
-from ansible_collections.cairn.hci.plugins.module_utils.osd import db, selection
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
+from ...module_utils.engines.disk import eligibility
+from ...module_utils.engines.disk.block_device import matches_filter
+from ...module_utils.engines.osd import db, selection
+from ..cluster.inventory import Inventory, Machine
+from ..common.schema import Problems
 
 
 def left_alone(node: Machine, fsid: str | None) -> list[str]:

@@ -11,21 +11,15 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import NEARLY_FULL
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.pool import DATA
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import human, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    Machine,
-    answers,
-    cluster_exists,
-    or_none,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.storage.pools import PoolPlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import is_copied, known_images, vm_disks
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import origin
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
+from ...module_utils.base.units import human, parse_size
+from ...module_utils.engines.ceph.health import NEARLY_FULL
+from ...module_utils.engines.ceph.pool import DATA
+from ..cluster.inventory import Inventory, Machine, answers, cluster_exists, or_none
+from ..vm.disks import is_copied, known_images, vm_disks
+from ..vm.origin import origin
+from .pools import PoolPlan
 
 PAGE = "docs/handbook/recovery/full.md"
 

@@ -15,36 +15,25 @@ from fnmatch import fnmatchcase
 from itertools import combinations
 from statistics import mode
 
-from ansible_collections.cairn.hci.plugins.module_utils.disk import eligibility
-from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import STORED
-from ansible_collections.cairn.hci.plugins.module_utils.pools.local.setup import Survey, doomed
-from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm import names as lvm
-from ansible_collections.cairn.hci.plugins.module_utils.pools.nfs import settings as nfs
-from ansible_collections.cairn.hci.plugins.module_utils.pools.san import settings as san
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, human, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import storage_interface
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    Machine,
-    answers,
-    first_pool,
-    pools,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import DEFAULT_POOL, POOLS, Problems, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.checks import affinities, exposed_pools
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import STORAGE, levels, protected
-from ansible_collections.cairn.hci.plugins.plugin_utils.storage.growth import growth
-from ansible_collections.cairn.hci.plugins.plugin_utils.storage.pairs import sectors_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import backup
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import (
-    disk_pools,
-    out_of_reach,
-    vm_disks,
-    why_left_alone,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import local_pools, paired_pools
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.base.units import MIB, human, parse_size
+from ...module_utils.engines.disk import eligibility
+from ...module_utils.engines.pools.capabilities import STORED
+from ...module_utils.engines.pools.local.setup import Survey, doomed
+from ...module_utils.engines.pools.lvm import names as lvm
+from ...module_utils.engines.pools.nfs import settings as nfs
+from ...module_utils.engines.pools.san import settings as san
+from ..cluster.addresses import storage_interface
+from ..cluster.inventory import Inventory, Machine, answers, first_pool, pools
+from ..common.schema import DEFAULT_POOL, POOLS, Problems, some
+from ..ha.checks import affinities, exposed_pools
+from ..ha.plan import STORAGE, levels, protected
+from ..vm import backup
+from ..vm.disks import disk_pools, out_of_reach, vm_disks, why_left_alone
+from ..vm.holders import local_pools, paired_pools
+from .growth import growth
+from .pairs import sectors_of
 
 # The options that each kind needs, and those that it may have.
 OPTIONS = {

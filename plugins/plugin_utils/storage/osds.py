@@ -8,19 +8,16 @@ Private to the collection.
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.module_utils.disk.erasing import NotEmpty
-from ansible_collections.cairn.hci.plugins.module_utils.osd import db, selection
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    Machine,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.storage import disks
-from ansible_collections.cairn.hci.plugins.plugin_utils.storage.pools import PoolPlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import storage_vms
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.base.units import parse_size
+from ...module_utils.engines.disk.erasing import NotEmpty
+from ...module_utils.engines.osd import db, selection
+from ..cluster.inventory import Inventory, Machine
+from ..common.schema import Problems
+from ..vm import storage_vms
+from . import disks
+from .pools import PoolPlan
 
 
 def plan_osds(inventory: Inventory, fsid: str | None, problems: Problems) -> dict[str, list[Object]]:

@@ -13,18 +13,18 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Sequence
 
-from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import NodeSize
-from ansible_collections.cairn.hci.plugins.module_utils.disk import eligibility
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
-from ansible_collections.cairn.hci.plugins.plugin_utils.storage.growth import growth
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import settled_pairs, written_disks
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import Holders, paired_pools
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
+from ...module_utils.base.units import parse_size
+from ...module_utils.cluster.capacity.model import NodeSize
+from ...module_utils.engines.disk import eligibility
+from ...module_utils.engines.libvirt.options import overhead
+from ..cluster.inventory import Inventory, Machine
+from ..common.schema import Problems, some
+from ..ha.plan import protected
+from ..vm.disks import settled_pairs, written_disks
+from ..vm.holders import Holders, paired_pools
+from .growth import growth
 
 CHANGE = "playbooks/vm/pair.yml"
 

@@ -12,7 +12,7 @@ Private to the collection.
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ...module_utils.base.resource import Object
 
 USUAL = 32
 # Ceph's mon_target_pg_per_osd, and the factor by which a pool must be off before the autoscaler acts.

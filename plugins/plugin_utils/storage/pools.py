@@ -13,7 +13,10 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.crush import (
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object, ResourceError, given
+from ...module_utils.base.units import parse_size
+from ...module_utils.engines.ceph.crush import (
     DEFAULT_RULE,
     HOST,
     ZONE,
@@ -22,26 +25,15 @@ from ansible_collections.cairn.hci.plugins.module_utils.ceph.crush import (
     erasure_chunks,
     renamed_domains,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import NEARLY_FULL
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.pool import DATA, OF_MANAGERS, pool_parts, rule_for
-from ansible_collections.cairn.hci.plugins.module_utils.osd import capacity, selection
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, given
-from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    Machine,
-    answers,
-    attempt,
-    cluster_exists,
-    first_pool,
-    or_none,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import CephSettings
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import ASK_FOR_CEPH, is_set
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import POOLS, Problems, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.services.plan import service_pools
-from ansible_collections.cairn.hci.plugins.plugin_utils.storage import placement_groups, settings
+from ...module_utils.engines.ceph.health import NEARLY_FULL
+from ...module_utils.engines.ceph.pool import DATA, OF_MANAGERS, pool_parts, rule_for
+from ...module_utils.engines.osd import capacity, selection
+from ..cluster.inventory import Inventory, Machine, answers, attempt, cluster_exists, first_pool, or_none
+from ..cluster.plan_types import CephSettings
+from ..cluster.store import ASK_FOR_CEPH, is_set
+from ..common.schema import POOLS, Problems, some
+from ..services.plan import service_pools
+from . import placement_groups, settings
 
 ZONED = CrushRule(3, ZONE).name
 

@@ -11,23 +11,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.report import option_name
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import (
-    cluster_interface,
-    shares_storage_network,
-    storage_interface,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import check_once
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    Machine,
-    answers,
-    attempt,
-    or_none,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
+from ...module_utils.engines.ceph.report import option_name
+from ..cluster.addresses import cluster_interface, shares_storage_network, storage_interface
+from ..cluster.checks import check_once
+from ..cluster.inventory import Inventory, Machine, answers, attempt, or_none
+from ..common.schema import Problems
 
 # The options that follow from other variables.
 DERIVED = frozenset(

@@ -16,7 +16,8 @@ from pathlib import Path
 
 import yaml
 from ansible import constants
-from ansible_collections.cairn.hci.plugins.module_utils.command import output
+
+from ...module_utils.base.command import output
 
 COLLECTION = Path(__file__).resolve().parents[3]
 PACKAGES = ("ansible-core", "ansible-runner", "cryptography", "Jinja2", "PyYAML")

@@ -20,9 +20,10 @@ from typing import Any
 from urllib.parse import quote
 
 import yaml
-from ansible_collections.cairn.hci.plugins.module_utils.support.collect import Share
-from ansible_collections.cairn.hci.plugins.module_utils.support.masking import HIDDEN, Mask
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.silence import complaint
+
+from ...module_utils.verbs.support.collect import Share
+from ...module_utils.verbs.support.masking import HIDDEN, Mask
+from ..common.silence import complaint
 
 # A node without one of these is only half installed, or has a reason.
 OF_A_NODE = ("ceph", "libvirt", "pacemaker")

@@ -15,13 +15,14 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible.parsing.vault import EncryptedString
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.support.masking import HIDDEN, NAME, secrets_in
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import new_name
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Schema, secret
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals import places
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables, leaves, plain
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.inventory_sources import head
+
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.verbs.support.masking import HIDDEN, NAME, secrets_in
+from ..common.renamed import new_name
+from ..common.schema import Schema, secret
+from ..internals import places
+from ..read.host_variables import HostVariables, leaves, plain
+from ..read.inventory_sources import head
 
 CONNECTION = tuple(
     f"ansible_{name}"

@@ -10,18 +10,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs import (
-    cluster,
-    copies,
-    nodes,
-    osds,
-    relocation,
-    start,
-    vms,
-    vmware,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
+from ...module_utils.base.resource import Object
+from . import cluster, copies, nodes, osds, relocation, start, vms, vmware
+from .run import Run
 
 CHECKS: dict[str, Callable[[Run], Object | None]] = {
     "start": start.start,

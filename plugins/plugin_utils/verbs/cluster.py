@@ -11,19 +11,13 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.basics import majority
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import PROOF
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import has_vote
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import node_facts
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.start import (
-    in_quorum,
-    lacks_ceph,
-    refuse_without_ceph,
-    speaks_to_external,
-    voter,
-)
+from ...module_utils.base.basics import majority
+from ...module_utils.base.resource import Object
+from ...module_utils.engines.pools.names import PROOF
+from ..cluster.store import has_vote
+from ..read.host_variables import node_facts
+from .run import Run
+from .start import in_quorum, lacks_ceph, refuse_without_ceph, speaks_to_external, voter
 
 
 def drain(run: Run, purpose: str = "to drain") -> Object:

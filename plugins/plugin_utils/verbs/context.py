@@ -12,9 +12,10 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible.template import Templar, trust_as_template
-from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import manager_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import plain
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
+
+from ..internals.inventory import manager_of
+from ..read.host_variables import plain
+from .run import Run
 
 
 def run_of(variables: Mapping[str, Any], templar: Templar) -> Run:

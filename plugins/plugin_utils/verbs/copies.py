@@ -11,11 +11,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from hashlib import sha256
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import human
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.second_nodes import second_nodes
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.start import vm_pairs
+from ...module_utils.base.resource import Object
+from ...module_utils.base.units import human
+from ..capacity.second_nodes import second_nodes
+from .run import Run
+from .start import vm_pairs
 
 
 def _answers(run: Run) -> dict[str, Object]:

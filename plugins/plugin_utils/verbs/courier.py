@@ -11,8 +11,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import Stage
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.cluster.operations.custody import Stage
 
 SEND, RECEIVE = "send", "receive"
 AGAIN = "Fix what is said above, and run this again"

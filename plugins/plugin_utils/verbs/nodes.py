@@ -10,11 +10,11 @@ from __future__ import annotations
 
 from hashlib import sha256
 
-from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import in_etcd, store_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.start import reaches_store, vm_pairs, voter
+from ...module_utils.base.resource import Object
+from ...module_utils.engines.pools.capabilities import CAPABILITIES
+from ..cluster.store import in_etcd, store_of
+from .run import Run
+from .start import reaches_store, vm_pairs, voter
 
 
 def _check_ours(run: Run, node: str) -> None:

@@ -12,10 +12,10 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.storage.disk_replacement import Host, Request, names, plan
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.start import in_quorum, refuse_without_ceph
+from ...module_utils.base.resource import Object
+from ..storage.disk_replacement import Host, Request, names, plan
+from .run import Run
+from .start import in_quorum, refuse_without_ceph
 
 
 def ask_for_osds(run: Run) -> Object:

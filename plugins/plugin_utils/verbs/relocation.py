@@ -11,22 +11,22 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils import library
-from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import Move, Stage
-from ansible_collections.cairn.hci.plugins.module_utils.relocation.ticket import from_ticket
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import flavours
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import Plan
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.specs import schema_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import plain
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.way import FROM_POOL
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run, is_true
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.vms import NAME
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.vmware import read_mapping
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import steps
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import nic_names
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import is_harmless
+from ...module_utils.base import library
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.base.units import format_size
+from ...module_utils.cluster.operations.custody import Move, Stage
+from ...module_utils.verbs.move_to_cluster.ticket import from_ticket
+from ..cluster import flavours
+from ..cluster.plan_types import Plan
+from ..common.specs import schema_of
+from ..read.host_variables import plain
+from ..read.way import FROM_POOL
+from ..vm import steps
+from ..vm.nics import nic_names
+from ..vm.options import is_harmless
+from .run import Run, is_true
+from .vms import NAME
+from .vmware import read_mapping
 
 # They name nodes or VMs of one cluster.
 BOUND = ("vm_nodes", "vm_prefer", "vm_pair", "vm_start_after")

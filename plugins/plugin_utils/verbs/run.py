@@ -13,9 +13,10 @@ from contextlib import suppress
 from typing import Any
 
 from ansible.errors import AnsibleValueOmittedError
-from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import HostVariables, node_facts
+
+from ...module_utils.base.problem import Problem
+from ...module_utils.base.resource import Object, ResourceError
+from ..read.host_variables import HostVariables, node_facts
 
 # Of -e 'a=b, c', Ansible keeps c in this variable. It may be a part of a password, so it isn't shown.
 LOOSE_WORDS = "_raw_params"

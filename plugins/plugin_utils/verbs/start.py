@@ -10,12 +10,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, TRASHED
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import in_etcd, store_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import node_facts
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run, is_true
+from ...module_utils.base.resource import Object
+from ...module_utils.engines.pools.capabilities import CAPABILITIES
+from ...module_utils.engines.pools.names import HELD, TRASHED
+from ..cluster.store import in_etcd, store_of
+from ..read.host_variables import node_facts
+from .run import Run, is_true
 
 
 def start(run: Run) -> Object:

@@ -13,9 +13,10 @@ from collections.abc import Callable
 from typing import Any
 
 from ansible.module_utils.common.text.formatters import bytes_to_human
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import Run
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.start import refuse_without_ceph
+
+from ...module_utils.base.resource import Object
+from .run import Run
+from .start import refuse_without_ceph
 
 NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
 

@@ -17,12 +17,12 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 from urllib.parse import unquote
 
-from ansible_collections.cairn.hci.plugins.module_utils.command import excerpt
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import aligned, human
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.run import CUT_AT_SPACE, LOOSE_WORDS, Run
-from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.vms import NAME
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import foreign, foreign_notes
+from ...module_utils.base.command import excerpt
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.base.units import aligned, human
+from ..vm import foreign, foreign_notes
+from .run import CUT_AT_SPACE, LOOSE_WORDS, Run
+from .vms import NAME
 
 # A user of vCenter has an @ in its name.
 SOURCE = re.compile(r"vmware://(?:([^/:]+)@)?(\[[0-9a-f:]+\]|[\w.-]+)(?::(\d{1,5}))?/?")

@@ -10,21 +10,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import (
-    cluster_interface,
-    node_addresses,
-    storage_interface,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.checks import check_once
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    or_none,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks, listed
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
+from ..cluster.addresses import cluster_interface, node_addresses, storage_interface
+from ..cluster.checks import check_once
+from ..cluster.inventory import Inventory, or_none
+from ..cluster.networks import VmNetworks, listed
+from ..common import ip
+from ..common.schema import Problems
 
 
 def _outside_addresses(inventory: Inventory, used: list[tuple[str, Object]]) -> Iterator[tuple[str, ip.Address]]:

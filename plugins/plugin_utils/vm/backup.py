@@ -11,15 +11,15 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.hours import is_daily
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.reserve import restic_reserve
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import flavours
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import BackupPlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.cloud_init import PRIVATE
+from ...module_utils.base.hours import is_daily
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
+from ..capacity.reserve import restic_reserve
+from ..cluster import flavours
+from ..cluster.inventory import Inventory, Machine
+from ..cluster.plan_types import BackupPlan
+from ..common.schema import Problems
+from .cloud_init import PRIVATE
 
 REPOSITORY = re.compile(r"/.+|sftp:(//)?[^:/]+(:\d+)?[:/].+|rest:https?://.+|s3:[^/]*(//)?[^/]+/.+|nfs:[^/]+:/.*")
 KINDS = "sftp:user@host:/path, rest:https://host:8000/path/, s3:https://host/bucket/path, nfs:host:/path, or a folder"

@@ -10,20 +10,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import VmNeeds
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    Machine,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import (
-    written_disks,
-)
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.base.units import parse_size
+from ...module_utils.engines.libvirt.options import overhead
+from ..capacity.placement import VmNeeds
+from ..cluster.inventory import Inventory, Machine
+from ..common.schema import Problems, nearest, some
+from ..ha.plan import protected
+from .disks import written_disks
 
 
 def nodes_with_networks(vm: Machine, inventory: Inventory, problems: Problems) -> frozenset[str]:

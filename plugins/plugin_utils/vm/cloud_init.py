@@ -12,10 +12,10 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.image.iso import instance_id
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Machine
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
+from ...module_utils.engines.image.iso import instance_id
+from ..cluster.inventory import Machine
 
 # What a clone must not share with its origin, in addition to what cloud-init itself replaces in a new instance, such as
 # the SSH host keys. DHCP servers tell guests apart by the machine ID.

@@ -10,11 +10,11 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import is_copied
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.hardware import Hardware
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import origin
+from ...module_utils.base.resource import ResourceError
+from ..cluster.inventory import Inventory, Machine
+from .disks import is_copied
+from .hardware import Hardware
+from .origin import origin
 
 UNPLUGGED = (
     "It starts with its network cables unplugged, because without cloud-init, a copy has the name and the addresses of "

@@ -10,24 +10,16 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.health.vms import lost_remedy
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Copies
-from ansible_collections.cairn.hci.plugins.module_utils.problem import coded, mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    Machine,
-    default_pool,
-    homes,
-    is_blind,
-    or_none,
-    pools,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import guest, past
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import BACKUP, origin
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.positions import disk_names
+from ...module_utils.base.problem import coded, mistake
+from ...module_utils.base.resource import Object
+from ...module_utils.base.units import format_size, parse_size
+from ...module_utils.cluster.health.vms import lost_remedy
+from ...module_utils.engines.pools.pool import Copies
+from ..cluster.inventory import Inventory, Machine, default_pool, homes, is_blind, or_none, pools
+from ..common.schema import Problems, nearest, some
+from . import guest, past
+from .origin import BACKUP, origin
+from .positions import disk_names
 
 SHRINKS = "shrinks"
 

@@ -17,12 +17,12 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 from urllib.parse import unquote
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, given
-from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, format_size, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.foreign_libvirt import from_libvirt
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.foreign_proxmox import from_proxmox
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.guest import NVRAM, TPM
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import base_name
+from ...module_utils.base.resource import Object, ResourceError, given
+from ...module_utils.base.units import MIB, format_size, parse_size
+from .foreign_libvirt import from_libvirt
+from .foreign_proxmox import from_proxmox
+from .guest import NVRAM, TPM
+from .plan import base_name
 
 REMOTE = re.compile(r"(libvirt|proxmox)://(?:([\w.-]+)@)?(\[[0-9a-f:]+\]|[\w.-]+)(?::(\d+))?/([\w.+ -]+)")
 # Names in a pool are free text, and its users may be those of a Windows domain.

@@ -12,10 +12,10 @@ import re
 from collections.abc import Iterator
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.image import guest_hardware
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt import vlans
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import disk_to_dict, is_disk, nics_of
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.engines.image import guest_hardware
+from ...module_utils.engines.libvirt import vlans
+from ...module_utils.engines.libvirt.from_xml import disk_to_dict, is_disk, nics_of
 
 # For each element, the children that are carried over, or only concern the old host. All others are named.
 KNOWN = {

@@ -12,14 +12,14 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.tuning import number_list
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import flavours
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import or_none
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.notations import mac_address
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.guest import SYSTEMS
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.hardware import DESKTOP_SOCKETS, TOO_MANY_SOCKETS
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.trunks import numbers_in
+from ...module_utils.base.resource import ResourceError
+from ...module_utils.engines.libvirt.tuning import number_list
+from ..cluster import flavours
+from ..cluster.inventory import or_none
+from ..common.notations import mac_address
+from .guest import SYSTEMS
+from .hardware import DESKTOP_SOCKETS, TOO_MANY_SOCKETS
+from .trunks import numbers_in
 
 Values = Mapping[str, Any]
 # What the inventory gives a VM unless it says otherwise.

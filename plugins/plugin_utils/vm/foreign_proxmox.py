@@ -11,12 +11,12 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.image import guest_hardware
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt import vlans
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.tuning import number_list
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, natural
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.trunks import numbers_in
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.base.units import MIB, natural
+from ...module_utils.engines.image import guest_hardware
+from ...module_utils.engines.libvirt import vlans
+from ...module_utils.engines.libvirt.tuning import number_list
+from .trunks import numbers_in
 
 Settings = dict[str, str]
 DRIVE = re.compile(r"(virtio|scsi|sata|ide)[0-9]{1,3}")

@@ -11,13 +11,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Set
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.tuning import numbers
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, natural, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import nearest, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.base.units import format_size, natural, parse_size
+from ...module_utils.engines.libvirt.tuning import numbers
+from ..cluster.inventory import Inventory, Machine
+from ..common.schema import nearest, some
+from ..ha.plan import protected
 
 # What vm_os chooses, unless the inventory sets it.
 SYSTEMS: dict[str, Object] = {

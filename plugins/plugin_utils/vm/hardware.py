@@ -13,13 +13,13 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.hardware import PLAIN, PORTABLE, TUNED
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HARDWARE
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, cluster_exists
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import disk_exists, vm_disks
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import origin
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.engines.libvirt.hardware import PLAIN, PORTABLE, TUNED
+from ...module_utils.engines.pools.names import HARDWARE
+from ..cluster.inventory import Inventory, Machine, cluster_exists
+from ..common.schema import Problems
+from .disks import disk_exists, vm_disks
+from .origin import origin
 
 DESKTOP_SOCKETS = 2
 TOO_MANY_SOCKETS = (

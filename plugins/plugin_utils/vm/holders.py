@@ -14,13 +14,13 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, homes, or_none
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import is_copied, settled_pairs, vm_disks
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import VM, origin
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
+from ...module_utils.base.units import parse_size
+from ..cluster.inventory import Inventory, Machine, homes, or_none
+from ..common.schema import Problems, some
+from .disks import is_copied, settled_pairs, vm_disks
+from .origin import VM, origin
 
 LABELS = ("vm_together", "vm_apart")
 

@@ -10,16 +10,16 @@ from __future__ import annotations
 
 from collections.abc import Container
 
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.passports import SEED
-from ansible_collections.cairn.hci.plugins.module_utils.transfer.identities import ABSENT, NEW, PRESENT
-from ansible_collections.cairn.hci.plugins.module_utils.trash.contents import vm_of
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, answers, or_none
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import IdentityParts
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import is_copied, known_images, out_of_reach
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.hardware import Hardware
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import BACKUP, origin
+from ...module_utils.base.problem import mistake
+from ...module_utils.verbs.identities import ABSENT, NEW, PRESENT
+from ...module_utils.verbs.snapshot.passports import SEED
+from ...module_utils.verbs.trash.contents import vm_of
+from ..cluster.inventory import Inventory, Machine, answers, or_none
+from ..cluster.plan_types import IdentityParts
+from ..common.schema import Problems, some
+from .disks import is_copied, known_images, out_of_reach
+from .hardware import Hardware
+from .origin import BACKUP, origin
 
 REUSE = "vm_reuse_disks"
 

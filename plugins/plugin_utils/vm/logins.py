@@ -8,10 +8,10 @@ Private to the collection.
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.module_utils.node.logins import key_of, keys_of
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, answers
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.cloud_init import login_user
+from ...module_utils.base.resource import Object
+from ...module_utils.engines.node.logins import key_of, keys_of
+from ..cluster.inventory import Inventory, answers
+from .cloud_init import login_user
 
 
 def plan(inventory: Inventory) -> dict[str, Object]:

@@ -12,8 +12,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac, spare_mac
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory
+from ...module_utils.engines.libvirt.options import derive_mac, spare_mac
+from ..cluster.inventory import Inventory
 
 
 def holders(inventory: Inventory) -> dict[str, set[str]]:

@@ -8,16 +8,16 @@ Private to the collection.
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import from_facts, reason_to_stay_off
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError, given
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import storage_interface
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import MirrorPlan, MirrorSites
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.backup import vm_settings
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.options import login_keys
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object, ResourceError, given
+from ...module_utils.cluster.sites.record import from_facts, reason_to_stay_off
+from ..cluster.addresses import storage_interface
+from ..cluster.inventory import Inventory, Machine
+from ..cluster.plan_types import MirrorPlan, MirrorSites
+from ..common.schema import Problems, some
+from ..ha.plan import protected
+from .backup import vm_settings
+from .options import login_keys
 
 LEAST_SECRET = 16
 

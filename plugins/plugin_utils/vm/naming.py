@@ -13,14 +13,14 @@ import re
 from collections.abc import Iterator, Sequence
 from itertools import combinations, count, islice
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac, spare_mac
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import format_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import macs, past
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import disk_pools, is_copied, vm_disks, written_disks
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.positions import MOST_READINGS, Disk, disk_names, rivals
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object
+from ...module_utils.base.units import format_size
+from ...module_utils.engines.libvirt.options import derive_mac, spare_mac
+from ..cluster.inventory import Inventory, Machine
+from . import macs, past
+from .disks import disk_pools, is_copied, vm_disks, written_disks
+from .positions import MOST_READINGS, Disk, disk_names, rivals
 
 # The options that the reader has filled in.
 DEFAULTS: Object = {"bus": "virtio", "discard": True, "model": "virtio", "link": True}

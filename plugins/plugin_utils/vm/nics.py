@@ -10,17 +10,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac, own_tap
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    Machine,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetwork, VmNetworks
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.notations import mac_address
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import copies, macs, trunks
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.engines.libvirt.options import derive_mac, own_tap
+from ..cluster.inventory import Inventory, Machine
+from ..cluster.networks import VmNetwork, VmNetworks
+from ..common import ip
+from ..common.notations import mac_address
+from . import copies, macs, trunks
 
 
 def nic_names(nics: Iterable[Object]) -> list[str]:

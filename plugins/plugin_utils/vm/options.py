@@ -11,32 +11,20 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import FOLLOWS_HOST
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import natural
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import (
-    Inventory,
-    Machine,
-    attempt,
-    homes,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import cloud_init, copies, guest, naming
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.address_checks import check_addresses, check_name_servers
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.candidates import check_home, nodes_with_networks
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import (
-    check_disks,
-    check_missing,
-    check_pools,
-    disk_pools,
-    is_copied,
-    known_images,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import nic_names, vm_nics
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import BACKUP, origin
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.base.units import natural
+from ...module_utils.engines.libvirt.from_xml import FOLLOWS_HOST
+from ..cluster.inventory import Inventory, Machine, attempt, homes
+from ..cluster.networks import VmNetworks
+from ..common.schema import Problems, nearest, some
+from ..ha.plan import protected
+from . import cloud_init, copies, guest, naming
+from .address_checks import check_addresses, check_name_servers
+from .candidates import check_home, nodes_with_networks
+from .disks import check_disks, check_missing, check_pools, disk_pools, is_copied, known_images
+from .nics import nic_names, vm_nics
+from .origin import BACKUP, origin
 
 LOGIN = ("ansible_host", "ansible_user")
 

@@ -11,9 +11,9 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Machine
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import ResourceError
+from ..cluster.inventory import Machine
 
 VM = "vm"
 BACKUP = "backup"

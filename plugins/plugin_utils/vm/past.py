@@ -10,12 +10,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ansible_collections.cairn.hci.plugins.module_utils.operations.records import Record
-from ansible_collections.cairn.hci.plugins.module_utils.operations.work import Job, notes_in
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, split
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import natural
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, answers, homes
+from ...module_utils.base.resource import Object
+from ...module_utils.base.units import natural
+from ...module_utils.cluster.operations.records import Record
+from ...module_utils.cluster.operations.work import Job, notes_in
+from ...module_utils.engines.pools.names import HELD, split
+from ..cluster.inventory import Inventory, answers, homes
 
 
 def records(inventory: Inventory) -> dict[str, Record]:

@@ -11,30 +11,17 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import BRIDGE, port_name
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import IMAGE_FILES, path_of
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, given
-from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, first_pool, homes
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import VmNetworks
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import (
-    ProtectedParts,
-    StorageVmPlan,
-    VmParts,
-    VmSummary,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.ha.plan import protected
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import (
-    cloud_init,
-    copies,
-    guest,
-    past,
-    relocation,
-    secure_boot,
-    storage_vms,
-)
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import options as vm_options
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import (
+from ...module_utils.base.resource import Object, given
+from ...module_utils.base.units import parse_size
+from ...module_utils.engines.ovn.port import BRIDGE, port_name
+from ...module_utils.engines.pools.names import IMAGE_FILES, path_of
+from ..cluster.inventory import Inventory, Machine, first_pool, homes
+from ..cluster.networks import VmNetworks
+from ..cluster.plan_types import ProtectedParts, StorageVmPlan, VmParts, VmSummary
+from ..ha.plan import protected
+from . import cloud_init, copies, guest, past, relocation, secure_boot, storage_vms
+from . import options as vm_options
+from .disks import (
     disk_exists,
     disk_pools,
     given_up,
@@ -46,10 +33,10 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import (
     wanted_images,
     why_left_alone,
 )
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.hardware import Hardware
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.holders import local_pools, paired_pools
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import vm_nics
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import BACKUP, origin
+from .hardware import Hardware
+from .holders import local_pools, paired_pools
+from .nics import vm_nics
+from .origin import BACKUP, origin
 
 SNAPSHOT = "base"
 SEED = "seed"

@@ -13,8 +13,8 @@ from collections.abc import Collection, Mapping, Sequence
 from itertools import count
 from typing import NamedTuple
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import natural, parse_size
+from ...module_utils.base.resource import Object
+from ...module_utils.base.units import natural, parse_size
 
 POSITIONAL = re.compile(r"disk\d+")
 # How unlikely it is that somebody has done this to a list. An edit adds, deletes or changes one line.

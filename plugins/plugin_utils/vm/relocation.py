@@ -10,10 +10,10 @@ from __future__ import annotations
 
 from collections.abc import Container
 
-from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import Stage
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, answers
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
+from ...module_utils.base.resource import Object
+from ...module_utils.cluster.operations.custody import Stage
+from ..cluster.inventory import Inventory, answers
+from ..common.schema import Problems
 
 AGAIN = "repeat the command that moves it"
 

@@ -10,12 +10,12 @@ Private to the collection.
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, first_pool
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import SecureBootPlan
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import guest
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import known_images
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.hardware import Hardware
+from ...module_utils.base.resource import Object
+from ..cluster.inventory import Inventory, Machine, first_pool
+from ..cluster.plan_types import SecureBootPlan
+from . import guest
+from .disks import known_images
+from .hardware import Hardware
 
 
 def plan(inventory: Inventory, hardware: Hardware, images: dict[str, Object | None]) -> SecureBootPlan | None:

@@ -13,10 +13,10 @@ from dataclasses import dataclass, field, replace
 from itertools import chain
 from typing import Any, cast
 
-from ansible_collections.cairn.hci.plugins.module_utils.problem import NOTICE, Problem
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import Plan
-from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
+from ...module_utils.base.problem import NOTICE, Problem
+from ...module_utils.base.resource import Object
+from ..cluster.plan_types import Plan
+from ..runs import library
 
 # In their order.
 STAGES = ("disks", "local_disks", "seeds", "cluster", "node", "remove", "local_remove")

@@ -11,15 +11,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 from fnmatch import fnmatch
 
-from ansible_collections.cairn.hci.plugins.module_utils.node.pci import BY_ID
-from ansible_collections.cairn.hci.plugins.module_utils.osd import selection
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, format_size, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.addresses import existing_links, storage_interface
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, attempt, or_none
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, nearest, some
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.base.units import MIB, format_size, parse_size
+from ...module_utils.engines.node.pci import BY_ID
+from ...module_utils.engines.osd import selection
+from ..cluster.addresses import existing_links, storage_interface
+from ..cluster.inventory import Inventory, Machine, attempt, or_none
+from ..common import ip
+from ..common.schema import Problems, nearest, some
 
 # Memory of a storage VM for its own system.
 SYSTEM_MEMORY = 1024 * MIB

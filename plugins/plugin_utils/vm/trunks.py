@@ -10,9 +10,9 @@ from __future__ import annotations
 
 import re
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt import vlans
-from ansible_collections.cairn.hci.plugins.module_utils.problem import mistake
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ...module_utils.base.problem import mistake
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.engines.libvirt import vlans
 
 RANGE = re.compile(r"\s*([0-9]{1,4})\s*(?:-\s*([0-9]{1,4})\s*)?")
 

@@ -12,7 +12,7 @@ from collections.abc import Callable, Collection, Iterable, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ...module_utils.base.resource import Object
 
 # What the work of a part can leave to do for later ones. Any other part may disturb all that follow it.
 FOLLOWERS: dict[str, tuple[str, ...]] = {

@@ -21,10 +21,11 @@ from typing import Any
 
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.plugin_utils.actions import reported
-from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
-from ansible_collections.cairn.hci.plugins.plugin_utils.work.parts import listed
+
+from ...module_utils.base.resource import Object
+from ..actions import reported
+from ..runs import library
+from .parts import listed
 
 ROOT = Path(__file__).parents[3]
 OURS, BUILTIN = "cairn.hci.", "ansible.builtin."

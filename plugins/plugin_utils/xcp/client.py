@@ -20,9 +20,9 @@ from types import ModuleType
 from typing import IO
 from urllib.parse import urlencode
 
-from ansible_collections.cairn.hci.plugins.module_utils.command import PATIENCE, excerpt, wait
-from ansible_collections.cairn.hci.plugins.module_utils.image import xapi
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, ResourceError
+from ...module_utils.base.command import PATIENCE, excerpt, wait
+from ...module_utils.base.resource import Object, Resource, ResourceError
+from ...module_utils.engines.image import xapi
 
 # The option of each module for the login.
 LOGIN = {"xapi": {"type": "dict", "required": True, "options": xapi.LOGIN_OPTIONS}}

@@ -14,10 +14,10 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import PurePosixPath
 
-from ansible_collections.cairn.hci.plugins.module_utils.command import excerpt
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import laptop
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.login import Denied, Login
+from ...module_utils.base.command import excerpt
+from ...module_utils.base.resource import ResourceError
+from ..bootstrap import laptop
+from ..bootstrap.login import Denied, Login
 
 # The lsblk of XCP-ng 8.3 is too old for JSON.
 SURVEY = """PATH=$PATH:/usr/sbin:/sbin

@@ -11,10 +11,10 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from ipaddress import IPv4Interface
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import natural
-from ansible_collections.cairn.hci.plugins.plugin_utils.xcp.client import Client
-from ansible_collections.cairn.hci.plugins.plugin_utils.xcp.dom0 import PCI_ADDRESS, Disk
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.base.units import natural
+from .client import Client
+from .dom0 import PCI_ADDRESS, Disk
 
 # The key in other_config with the name that one of our VMs has in the inventory.
 MARK = "cairn-name"

@@ -15,7 +15,7 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from typing import IO
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ...module_utils.base.resource import ResourceError
 
 XZ = b"\xfd7zXZ\0"
 SECTOR = 512

@@ -12,11 +12,12 @@ import textwrap
 
 import yaml
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import UNCHANGED
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.inventory_folder import flow
-from ansible_collections.cairn.hci.plugins.plugin_utils.xcp.plan import CLIENT, Cluster
-from ansible_collections.cairn.hci.plugins.plugin_utils.xcp.vms import VM
+
+from ...module_utils.base.resource import Object, ResourceError
+from ..bootstrap.dialog import UNCHANGED
+from ..bootstrap.inventory_folder import flow
+from .plan import CLIENT, Cluster
+from .vms import VM
 
 TEMPLATE = """\
 # Written by playbooks/xcp.yml, and yours to edit. docs/variables.md lists all variables.

@@ -11,13 +11,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import suppress
 
-from ansible_collections.cairn.hci.plugins.module_utils.command import PATIENCE, wait
-from ansible_collections.cairn.hci.plugins.module_utils.image.xapi import Refused
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import tell
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
-from ansible_collections.cairn.hci.plugins.plugin_utils.xcp import client, dom0, facts
-from ansible_collections.cairn.hci.plugins.plugin_utils.xcp.facts import AT_REBOOT, Host, Pool
+from ...module_utils.base.command import PATIENCE, wait
+from ...module_utils.base.resource import Change, Object, ResourceError
+from ...module_utils.engines.image.xapi import Refused
+from ..bootstrap.dialog import tell
+from ..common.schema import some
+from . import client, dom0, facts
+from .facts import AT_REBOOT, Host, Pool
 
 HOST = {
     "host": {"type": "str", "required": True},

@@ -15,16 +15,16 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from itertools import chain, islice
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
-from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, human
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.proposal import REPLICAS
-from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.reserve import GIB, OSD_EXCESS, USUAL_RESERVE
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.services.plan import MEMORY
-from ansible_collections.cairn.hci.plugins.plugin_utils.xcp import passthrough, vms
-from ansible_collections.cairn.hci.plugins.plugin_utils.xcp.dom0 import PLAIN_NAME, Disk
-from ansible_collections.cairn.hci.plugins.plugin_utils.xcp.facts import Host, Pool
+from ...module_utils.base.resource import Object
+from ...module_utils.base.units import format_size, human
+from ..bootstrap.proposal import REPLICAS
+from ..capacity.reserve import GIB, OSD_EXCESS, USUAL_RESERVE
+from ..common import ip
+from ..common.schema import Problems, some
+from ..services.plan import MEMORY
+from . import passthrough, vms
+from .dom0 import PLAIN_NAME, Disk
+from .facts import Host, Pool
 
 MANAGER, CLIENT = "cairn-console", "xcp"
 MANAGER_SIZE = {"disk": "20GiB", "memory": "2GiB", "vcpus": 2}

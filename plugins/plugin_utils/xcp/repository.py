@@ -8,8 +8,8 @@ Private to the collection.
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.xcp import client
+from ...module_utils.base.resource import Change, Object, ResourceError
+from . import client
 
 REPOSITORY = {name: {"type": "str", "required": True} for name in ("name", "server", "path")}
 OPTIONS = client.LOGIN | {"repositories": {"type": "list", "elements": "dict", "required": True, "options": REPOSITORY}}

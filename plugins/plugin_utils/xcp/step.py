@@ -12,8 +12,9 @@ from contextlib import closing
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.utils.display import Display
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, Resource, ResourceError, converge
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import Dialog, printable
+
+from ...module_utils.base.resource import Object, Resource, ResourceError, converge
+from ..bootstrap.dialog import Dialog, printable
 
 
 def checked(spec: Object, options: Object) -> Object:

@@ -10,10 +10,10 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from ansible_collections.cairn.hci.plugins.module_utils.image.xapi import SHOW_FINGERPRINT, Refused
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import UNCHANGED, prompt, tell
-from ansible_collections.cairn.hci.plugins.plugin_utils.xcp import client
+from ...module_utils.base.resource import Object, ResourceError
+from ...module_utils.engines.image.xapi import SHOW_FINGERPRINT, Refused
+from ..bootstrap.dialog import UNCHANGED, prompt, tell
+from . import client
 
 
 def trusted(address: str, port: int, pinned: list[str]) -> str:

@@ -14,18 +14,18 @@ from collections.abc import Iterator
 from contextlib import AbstractContextManager, nullcontext
 from typing import IO
 
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
-from ansible_collections.cairn.hci.plugins.module_utils.image import iso
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, Object, Refusal, ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import MIB, human, parse_size
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import laptop
-from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.dialog import tell
-from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Machine
-from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
-from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems, some
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm import cloud_init
-from ansible_collections.cairn.hci.plugins.plugin_utils.xcp import client, facts, image
-from ansible_collections.cairn.hci.plugins.plugin_utils.xcp.facts import AUTOSTART, MARK, Guest, Host, Pool
+from ...module_utils.base.command import wait
+from ...module_utils.base.resource import Change, Object, Refusal, ResourceError
+from ...module_utils.base.units import MIB, human, parse_size
+from ...module_utils.engines.image import iso
+from ..bootstrap import laptop
+from ..bootstrap.dialog import tell
+from ..cluster.inventory import Machine
+from ..common import ip
+from ..common.schema import Problems, some
+from ..vm import cloud_init
+from . import client, facts, image
+from .facts import AUTOSTART, MARK, Guest, Host, Pool
 
 VM = {
     "name": {"type": "str", "required": True},

@@ -58,7 +58,7 @@ backup_settings:
 backup_newline: "\n"
 
 backup_command_files:
-  - {path: /usr/local/sbin/cairn-backup, mode: "0755", content: "{{ 'agent.cairn_backup' | cairn.hci.launcher }}"}
+  - {path: /usr/local/sbin/cairn-backup, mode: "0755", content: "{{ 'programs.agent.cairn_backup' | cairn.hci.launcher }}"}
   - {path: /usr/local/share/man/man8/cairn-backup.8, content: "{{ lookup('ansible.builtin.file', 'cairn-backup.8', rstrip=false) }}"}
 backup_files: >-
   {{ [{'path': '/etc/cairn/backup.json', 'secret': backup_settings | to_json(sort_keys=true) ~ backup_newline}]

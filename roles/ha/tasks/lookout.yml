@@ -5,7 +5,7 @@
   vars:
     ha_lookout_files:
       - {path: /usr/local/lib/cairn/lookout.json, content: "{{ lookup('ansible.builtin.template', 'lookout.json.j2') }}"}
-      - {path: /usr/local/lib/cairn/lookout.py, content: "{{ 'agent.lookout' | cairn.hci.launcher(daemon=true) }}"}
+      - {path: /usr/local/lib/cairn/lookout.py, content: "{{ 'programs.agent.lookout' | cairn.hci.launcher(daemon=true) }}"}
       - {path: /etc/systemd/system/cairn-lookout.service, content: "{{ lookup('ansible.builtin.file', 'cairn-lookout.service', rstrip=false) }}"}
   register: _ha_lookout
 

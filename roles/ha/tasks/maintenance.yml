@@ -2,7 +2,7 @@
 - name: Install cairn-maintenance
   cairn.hci.config_file:
     files:
-      - {path: /usr/local/lib/cairn/maintenance.py, content: "{{ 'agent.maintenance' | cairn.hci.launcher }}"}
+      - {path: /usr/local/lib/cairn/maintenance.py, content: "{{ 'programs.agent.maintenance' | cairn.hci.launcher }}"}
       - {path: /etc/systemd/system/cairn-maintenance.service, content: "{{ lookup('ansible.builtin.file', 'cairn-maintenance.service', rstrip=false) }}"}
 
 - name: Start cairn-maintenance

@@ -6,9 +6,9 @@
       - path: /usr/local/lib/cairn/migration.json
         content: "{{ migration_settings | to_json(sort_keys=true) }}\n"
       - path: /usr/local/lib/cairn/migrate.py
-        content: "{{ 'migrate.service' | cairn.hci.launcher }}"
+        content: "{{ 'verbs.migrate.service' | cairn.hci.launcher }}"
       - path: /usr/local/lib/cairn/receive.py
-        content: "{{ 'relocation.gate' | cairn.hci.launcher }}"
+        content: "{{ 'verbs.move_to_cluster.gate' | cairn.hci.launcher }}"
       - path: /etc/systemd/system/cairn-migrate.service
         content: "{{ lookup('ansible.builtin.file', 'cairn-migrate.service', rstrip=false) }}"
   vars:

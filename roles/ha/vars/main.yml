@@ -84,11 +84,11 @@ ha_files:
   - path: /usr/local/lib/cairn/ha.json
     content: "{{ lookup('ansible.builtin.template', 'ha.json.j2') }}"
   # Pacemaker may run an agent at any time. The power.py of 1.0.0 imports vm.py, so it is replaced before that.
-  - {path: /usr/local/lib/cairn/power.py, content: "{{ 'agent.power' | cairn.hci.launcher }}", mode: "0755"}
-  - {path: /usr/sbin/fence_cairn_storage, content: "{{ 'agent.fence_cairn_storage' | cairn.hci.launcher(flags='BI') }}", mode: "0755"}
-  - {path: /usr/sbin/fence_cairn_bmc, content: "{{ 'agent.fence_cairn_bmc' | cairn.hci.launcher(flags='BIS') }}", mode: "0755"}
-  - {path: /usr/local/lib/cairn/tpm.py, content: "{{ 'agent.tpm' | cairn.hci.launcher }}"}
-  - {path: /usr/local/lib/cairn/vm.py, content: "{{ 'agent.vm' | cairn.hci.launcher }}"}
+  - {path: /usr/local/lib/cairn/power.py, content: "{{ 'programs.agent.power' | cairn.hci.launcher }}", mode: "0755"}
+  - {path: /usr/sbin/fence_cairn_storage, content: "{{ 'programs.agent.fence_cairn_storage' | cairn.hci.launcher(flags='BI') }}", mode: "0755"}
+  - {path: /usr/sbin/fence_cairn_bmc, content: "{{ 'programs.agent.fence_cairn_bmc' | cairn.hci.launcher(flags='BIS') }}", mode: "0755"}
+  - {path: /usr/local/lib/cairn/tpm.py, content: "{{ 'programs.agent.tpm' | cairn.hci.launcher }}"}
+  - {path: /usr/local/lib/cairn/vm.py, content: "{{ 'programs.agent.vm' | cairn.hci.launcher }}"}
   - path: /usr/lib/ocf/resource.d/cairn/vm
     content: "{{ lookup('ansible.builtin.file', 'vm.sh', rstrip=false) }}"
     mode: "0755"
@@ -101,20 +101,20 @@ ha_guard_key_files:
     unit: cairn-guard.service
 ha_guard_files:
   - path: /usr/local/lib/cairn/guard.py
-    content: "{{ 'agent.guard' | cairn.hci.launcher(daemon=true) }}"
+    content: "{{ 'programs.agent.guard' | cairn.hci.launcher(daemon=true) }}"
     unit: cairn-guard.service
   - path: /etc/systemd/system/cairn-guard.service
     content: "{{ lookup('ansible.builtin.template', 'cairn-guard.service.j2') }}"
     unit: cairn-guard.service
   # Last, because the programs of 1.0.0 import these two.
-  - {path: /usr/local/lib/cairn/unfence.py, content: "{{ 'agent.unfence' | cairn.hci.launcher }}"}
+  - {path: /usr/local/lib/cairn/unfence.py, content: "{{ 'programs.agent.unfence' | cairn.hci.launcher }}"}
   - {path: /usr/local/lib/cairn/elections.py, state: absent}
 
 # A sleeping node that the inventory leaves out must wake up, too.
 ha_scheduled: >-
   {{ cairn_plan.ha.balance is truthy or cairn_plan.ha.sleep is truthy or cairn_node.ha.peers.values() | selectattr('asleep', 'defined') | length > 0 }}
 ha_schedule_files:
-  - {path: /usr/local/lib/cairn/schedule.py, content: "{{ 'schedule.job' | cairn.hci.launcher }}"}
+  - {path: /usr/local/lib/cairn/schedule.py, content: "{{ 'programs.schedule.job' | cairn.hci.launcher }}"}
   - path: /etc/systemd/system/cairn-move.service
     content: "{{ lookup('ansible.builtin.file', 'cairn-move.service', rstrip=false) }}"
   - path: /etc/systemd/system/cairn-schedule.service

@@ -4,7 +4,7 @@
     files:
       - {path: /usr/local/lib/cairn/tpm.pool, content: "{{ cairn_plan.vm_pool }}\n"}
       - path: /usr/local/lib/cairn/bound_tpm.py
-        content: "{{ 'agent.bound_tpm' | cairn.hci.launcher(daemon=true) }}"
+        content: "{{ 'programs.agent.bound_tpm' | cairn.hci.launcher(daemon=true) }}"
         unit: cairn-tpm.service
       - path: /etc/systemd/system/cairn-tpm.service
         content: "{{ lookup('ansible.builtin.file', 'cairn-tpm.service', rstrip=false) }}"

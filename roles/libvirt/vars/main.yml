@@ -15,7 +15,7 @@ libvirt_files:
   - path: /etc/systemd/system/cairn-guests.service
     content: "{{ lookup('ansible.builtin.template', 'cairn-guests.service.j2') }}"
   - path: /usr/local/lib/cairn/guests.py
-    content: "{{ 'agent.guests' | cairn.hci.launcher }}"
+    content: "{{ 'programs.agent.guests' | cairn.hci.launcher }}"
   - path: /etc/tmpfiles.d/cairn-guests.conf
     content: "{{ lookup('ansible.builtin.file', 'tmpfiles.conf') }}\n"
 libvirt_ceph_files:
@@ -25,9 +25,9 @@ libvirt_ceph_files:
 # Here, because every node has libvirt, with or without Pacemaker. The manager, which has its own command, is never a node.
 libvirt_command_files:
   - {path: /usr/local/lib/cairn/command.json, content: "{{ libvirt_command_settings | to_json(sort_keys=true) }}\n"}
-  - {path: /usr/local/bin/cairn, content: "{{ 'command_line.main' | cairn.hci.launcher(flags='BI') }}", mode: "0755"}
+  - {path: /usr/local/bin/cairn, content: "{{ 'programs.command_line.main' | cairn.hci.launcher(flags='BI') }}", mode: "0755"}
 libvirt_settle_files:
-  - {path: /usr/local/sbin/cairn-settle, content: "{{ 'agent.settle' | cairn.hci.launcher(flags='BI') }}", mode: "0755"}
+  - {path: /usr/local/sbin/cairn-settle, content: "{{ 'programs.agent.settle' | cairn.hci.launcher(flags='BI') }}", mode: "0755"}
   - {path: /etc/systemd/system/cairn-settle.service, content: "{{ lookup('ansible.builtin.file', 'cairn-settle.service', rstrip=false) }}"}
   - {path: /etc/systemd/system/cairn-settle.timer, content: "{{ lookup('ansible.builtin.file', 'cairn-settle.timer', rstrip=false) }}"}
 libvirt_command_settings:

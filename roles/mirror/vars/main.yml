@@ -11,7 +11,7 @@ mirror_files:
   - path: /etc/cairn/mirror.json
     secret: "{{ mirror_settings | to_json(sort_keys=true) }}\n"
   - path: /usr/local/lib/cairn/mirror.py
-    content: "{{ 'mirror.job' | cairn.hci.launcher }}"
+    content: "{{ 'verbs.second_cluster.job' | cairn.hci.launcher }}"
   - path: /etc/systemd/system/cairn-mirror.service
     content: "{{ lookup('ansible.builtin.file', 'cairn-mirror.service', rstrip=false) }}"
   - path: /etc/systemd/system/cairn-mirror.timer

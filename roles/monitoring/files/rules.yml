@@ -2,7 +2,7 @@
 #
 # severity: "error" needs you now, "warning" needs you soon. page: of the handbook.
 # The console shows these, too, except those that it sees by itself (manager/cairn/server/cluster/alerts.py).
-# The kinds of cairn_problem and the checks of Ceph are those of plugins/module_utils/health/; the tests compare them.
+# The kinds of cairn_problem and the checks of Ceph are those of plugins/module_utils/cluster/health/; the tests compare them.
 # follows: node: a consequence of a lost node. Alertmanager doesn't send these, or any other about that node, while it is lost.
 groups:
   - name: nodes

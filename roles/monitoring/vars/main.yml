@@ -33,9 +33,9 @@ monitoring_files:
     content: "{{ lookup('ansible.builtin.file', 'exporters.yml', rstrip=false) }}"
     unit: prometheus-exporter-exporter.service
   - path: /usr/local/lib/cairn/vm_metrics.py
-    content: "{{ 'agent.vm_metrics' | cairn.hci.launcher }}"
+    content: "{{ 'programs.agent.vm_metrics' | cairn.hci.launcher }}"
   - path: /usr/local/lib/cairn/node_metrics.py
-    content: "{{ 'agent.node_metrics' | cairn.hci.launcher }}"
+    content: "{{ 'programs.agent.node_metrics' | cairn.hci.launcher }}"
   - path: /etc/systemd/system/cairn-metrics.service
     content: "{{ lookup('ansible.builtin.template', 'cairn-metrics.service.j2') }}"
   - path: /etc/systemd/system/cairn-metrics.timer

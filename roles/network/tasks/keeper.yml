@@ -7,7 +7,7 @@
         content: "{{ lookup('ansible.builtin.file', 'cairn-protection.service', rstrip=false) }}"
         unit: cairn-protection.service
       - path: /usr/local/lib/cairn/protection.py
-        content: "{{ 'agent.protection' | cairn.hci.launcher(daemon=true) }}"
+        content: "{{ 'programs.agent.protection' | cairn.hci.launcher(daemon=true) }}"
         unit: cairn-protection.service
       # Left by 1.1.
       - {path: /etc/systemd/system/nftables.service.d/cairn-protection.conf, state: absent}

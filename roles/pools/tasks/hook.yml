@@ -2,7 +2,7 @@
 - name: Install libvirt's hook for the volumes
   cairn.hci.config_file:
     files:
-      - {path: /usr/local/lib/cairn/volumes.py, content: "{{ 'agent.volumes' | cairn.hci.launcher }}"}
+      - {path: /usr/local/lib/cairn/volumes.py, content: "{{ 'programs.agent.volumes' | cairn.hci.launcher }}"}
       - {path: /etc/libvirt/hooks/qemu.d/cairn, content: "{{ lookup('ansible.builtin.file', 'hook.sh', rstrip=false) }}", mode: "0755"}
   register: _pools_hook
 

@@ -13,7 +13,7 @@
 - name: Install cairn-mirrored
   cairn.hci.config_file:
     files:
-      - {path: /usr/local/lib/cairn/mirrored.py, content: "{{ 'agent.mirrored' | cairn.hci.launcher }}"}
+      - {path: /usr/local/lib/cairn/mirrored.py, content: "{{ 'programs.agent.drbd_service' | cairn.hci.launcher }}"}
       - {path: /usr/local/lib/cairn/drbd-handler, content: "{{ lookup('ansible.builtin.file', 'drbd-handler.sh', rstrip=false) }}", mode: "0755"}
       - {path: /etc/systemd/system/cairn-mirrored.service, content: "{{ lookup('ansible.builtin.file', 'cairn-mirrored.service', rstrip=false) }}"}
 

@@ -2,7 +2,7 @@
 - name: Install cairn-san
   cairn.hci.config_file:
     files:
-      - {path: /usr/local/sbin/cairn-san, content: "{{ 'agent.san' | cairn.hci.launcher }}", mode: "0755"}
+      - {path: /usr/local/sbin/cairn-san, content: "{{ 'programs.agent.san' | cairn.hci.launcher }}", mode: "0755"}
       - {path: /etc/systemd/system/cairn-san.service, content: "{{ lookup('ansible.builtin.file', 'cairn-san.service', rstrip=false) }}"}
       - {path: /etc/systemd/system/cairn-san.timer, content: "{{ lookup('ansible.builtin.file', 'cairn-san.timer', rstrip=false) }}"}
 

@@ -3,7 +3,7 @@
   cairn.hci.config_file:
     files:
       - path: /usr/local/lib/cairn/stored.py
-        content: "{{ 'agent.stored' | cairn.hci.launcher(daemon=true) }}"
+        content: "{{ 'programs.agent.stored' | cairn.hci.launcher(daemon=true) }}"
         unit: cairn-stored.service
       - path: /etc/systemd/system/cairn-stored.service
         content: "{{ lookup('ansible.builtin.file', 'cairn-stored.service', rstrip=false) }}"

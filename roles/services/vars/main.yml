@@ -32,7 +32,7 @@ _services_files:
       owner: cairn-s3
     - {path: "{{ _services_units.s3 }}", content: "{{ lookup('ansible.builtin.template', 'cairn-s3.service.j2') }}"}
   nfs:
-    - {path: /usr/local/lib/cairn/start_nfs.py, content: "{{ 'agent.start_nfs' | cairn.hci.launcher }}"}
+    - {path: /usr/local/lib/cairn/start_nfs.py, content: "{{ 'programs.agent.start_nfs' | cairn.hci.launcher }}"}
     - {path: /etc/ceph/ceph.client.cairn-nfs.conf, content: "{{ lookup('ansible.builtin.template', 'ganesha.conf.j2') }}"}
     - {path: "{{ _services_units.nfs }}", content: "{{ lookup('ansible.builtin.template', 'cairn-nfs.service.j2') }}"}
 _services_pacemaker_file:

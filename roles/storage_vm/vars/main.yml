@@ -7,7 +7,7 @@ _storage_vm_base: "{{ lookup('ansible.builtin.file', role_path ~ '/../base/vars/
 
 storage_vm_files:
   - path: /usr/local/lib/cairn/storage_vm.py
-    content: "{{ 'agent.storage_vm' | cairn.hci.launcher }}"
+    content: "{{ 'programs.agent.storage_vm' | cairn.hci.launcher }}"
   - path: /etc/systemd/system/cairn-storage-vm.service
     content: "{{ lookup('ansible.builtin.template', 'cairn-storage-vm.service.j2') }}"
   - path: /etc/systemd/system/libvirt-guests.service.d/cairn-storage-vm.conf

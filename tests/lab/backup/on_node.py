@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import Any
 
 CODE = "/usr/local/lib/cairn/library/current"
-RECORDS = "ansible_collections.cairn.hci.plugins.module_utils.backup.records"
-STORE = "ansible_collections.cairn.hci.plugins.module_utils.store.ceph"
+RECORDS = "ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.records"
+STORE = "ansible_collections.cairn.hci.plugins.module_utils.engines.store.ceph"
 SETTINGS = Path("/etc/cairn/backup.json")
 MIB = 1 << 20
 # Put before the real binding, it makes the second chunk of every disk unreadable for the backup service alone.

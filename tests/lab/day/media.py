@@ -9,7 +9,7 @@ from pathlib import Path
 from pycdlib import PyCdlib
 
 from tests.lab.disks.boot_sector import saying
-from tests.unit.plugins.module_utils.image.appliances import MIB, disk, drive, envelope, file, item, ova, system
+from tests.unit.plugins.module_utils.engines.image.appliances import MIB, disk, drive, envelope, file, item, ova, system
 
 FROM_CD, IMPORTED = "from the CD", "from the appliance"
 STREAM = 'o:format="http://www.vmware.com/interfaces/specifications/vmdk.html#streamOptimized"'

@@ -9,12 +9,12 @@ import pytest
 
 from tests.lab.harness import ROOT, life
 from tests.lab.harness.basics import wait
-from tests.unit.plugins.module_utils.image.pool import PASSWORD
+from tests.unit.plugins.module_utils.engines.image.pool import PASSWORD
 
 pytestmark = pytest.mark.lab("data")
 
 FOLDER, UNIT = "/var/tmp/xen", "cairn-xen"
-HELPERS = "tests/unit/plugins/module_utils/image"
+HELPERS = "tests/unit/plugins/module_utils/engines/image"
 PROGRAM = ["tests/lab/disks/xen_source.py", f"{HELPERS}/pool.py", f"{HELPERS}/xvas.py"]
 
 

@@ -8,8 +8,8 @@ import json
 import subprocess
 from pathlib import Path
 
-from tests.unit.plugins.module_utils.image.pool import Host
-from tests.unit.plugins.module_utils.image.xvas import MIB, patchy, xva
+from tests.unit.plugins.module_utils.engines.image.pool import Host
+from tests.unit.plugins.module_utils.engines.image.xvas import MIB, patchy, xva
 
 # The guest writes behind this.
 SYSTEM = 48 * MIB

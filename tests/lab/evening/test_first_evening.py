@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import PAST
+from ansible_collections.cairn.hci.plugins.module_utils.engines.ceph.health import PAST
 from cairn.models import Edit, RunState
 from login import find_manager
 

@@ -6,7 +6,7 @@ import datetime
 import json
 from unittest.mock import patch
 
-from ansible_collections.cairn.hci.plugins.module_utils import certificates
+from ansible_collections.cairn.hci.plugins.module_utils.base import certificates
 
 from tests.lab.harness.machines import Machines
 

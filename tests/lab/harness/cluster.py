@@ -57,7 +57,7 @@ PYTHON = "PYTHONPATH=/usr/local/lib/cairn/library/current python3"
 # Only a node without Ceph has it.
 ETCD = "/etc/cairn/etcd.json"
 ETCD_MEMBERS = """
-from ansible_collections.cairn.hci.plugins.module_utils.store.etcd_report import report
+from ansible_collections.cairn.hci.plugins.module_utils.engines.store.etcd_report import report
 found = report()
 print("away:", *set(found["members"]) - set(found["quorum"]))
 """

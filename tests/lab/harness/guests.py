@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import subprocess
 
-from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
+from ansible_collections.cairn.hci.plugins.module_utils.base.units import parse_size
 
 from tests.lab.harness import ROOT
 from tests.lab.harness.cluster import INSTALL_IN_TINY

@@ -30,8 +30,8 @@ FILES = (
 READ = f"""for file in {FILES}; do [ -f $file ] && printf '%s ' $file && base64 -w0 $file && echo; done; true"""
 STORED = """
 import json
-from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import table
-from ansible_collections.cairn.hci.plugins.module_utils.store.etcd_authority import own_authority
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.drbd import table
+from ansible_collections.cairn.hci.plugins.module_utils.engines.store.etcd_authority import own_authority
 found = {f"the secret of {one.path}": one.secret for one in table.read().entries.values()}
 print(json.dumps(found | ({"the authority of etcd": own_authority()["key"]} if own_authority() else {})))
 """

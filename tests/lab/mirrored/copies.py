@@ -20,7 +20,7 @@ LAB = pytest.mark.lab("mirrored", slow=SLOW)
 POOL, VM = "twice", "one"
 WITH_POOL = f"""
 import json
-from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.storage import Storage
 pool = Storage()[{POOL!r}]
 """
 RECORDS = WITH_POOL + "print(json.dumps({vm: [one.pair, one.current] for vm, one in pool.pairs().items()}))"

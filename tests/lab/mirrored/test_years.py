@@ -26,9 +26,9 @@ from tests.lab.pools.kinds import ANSWER_SECONDS, await_records, note, write
 pytestmark = LAB
 WITH_COPY = f"""{WITH_POOL}
 from dataclasses import replace
-from ansible_collections.cairn.hci.plugins.module_utils.migrate.copies import choose
-from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import drbd, table
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.migrate.copies import choose
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.drbd import drbd, table
+from ansible_collections.cairn.hci.plugins.module_utils.base.command import wait
 import os, subprocess
 copy = pool.copy("{VM}.disk0")
 """

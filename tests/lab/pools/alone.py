@@ -10,14 +10,14 @@ from xml.etree import ElementTree as ET
 
 import libvirt
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.agent import vm as agent
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
-from ansible_collections.cairn.hci.plugins.module_utils.health.pools import pool_problems, seen_pools
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import new_disk, put_disk
-from ansible_collections.cairn.hci.plugins.module_utils.look.pools import rooms
-from ansible_collections.cairn.hci.plugins.module_utils.pools.local.setup import LocalPools
-from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, converge
+from ansible_collections.cairn.hci.plugins.module_utils.base.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError, converge
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.pools import pool_problems, seen_pools
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.state.pools import rooms
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.to_xml import new_disk, put_disk
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.local.setup import LocalPools
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.storage import Storage
+from ansible_collections.cairn.hci.plugins.module_utils.programs.agent import vm as agent
 
 MIB = 1 << 20
 SECONDS = 300

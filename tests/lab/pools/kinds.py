@@ -16,8 +16,8 @@ PERIOD_SECONDS = 1
 ANSWER_SECONDS = 900
 LIBRARY = "/usr/local/lib/cairn/library/current"
 VOLUMES = """
-from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import options_here
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.storage import Storage
+from ansible_collections.cairn.hci.plugins.module_utils.engines.store.opener import options_here
 with Storage(options_here(60)) as storage:
     print(*storage[{pool!r}].volumes())
 """

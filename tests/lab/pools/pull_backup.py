@@ -14,20 +14,20 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.backup import job, save, served
-from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
-from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt import pull
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import is_migrating
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.connection import binding, connect
-from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Busy
-from ansible_collections.cairn.hci.plugins.module_utils.pools.chunks import CHUNK, chunk_path
-from ansible_collections.cairn.hci.plugins.module_utils.pools.places import place_of
-from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import FoundVm
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import pass_backup
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.claims import Busy
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt import pull
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.arrival import is_migrating
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.connection import binding, connect
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.chunks import CHUNK, chunk_path
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.places import place_of
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.storage import Storage
+from ansible_collections.cairn.hci.plugins.module_utils.engines.store.opener import open_store
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup import job, save, served
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.restic import Restic
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.settings import Settings
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.snapshot.find import FoundVm
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.snapshot.take import pass_backup
 
 NAME, VOLUME, COUNT = "pull-trial", "pull-trial.disk0", 100
 # The first chunks. Only they change after the first backup, and a node has little room.

@@ -7,7 +7,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.pools.nfs.settings import MARKER, options_of, source_of
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.nfs.settings import MARKER, options_of, source_of
 from host import ssh_command
 
 from tests.lab.harness import ROOT

@@ -13,11 +13,11 @@ from tests.lab.pools.kinds import LAB, LIBRARY, PERIOD_SECONDS, each, expect_on,
 pytestmark = LAB
 all_kinds = each("local", "nfs", "san")
 
-CONTRACT = ROOT / "tests/unit/plugins/module_utils/pools/contract.py"
+CONTRACT = ROOT / "tests/unit/plugins/module_utils/engines/pools/contract.py"
 CONTRACT_SECONDS = 1500
 FOR_ONE_POOL = """
 
-from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.storage import Storage
 
 @pytest.fixture
 def pool():

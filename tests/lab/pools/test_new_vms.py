@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import TRASHED
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.names import TRASHED
 
 from tests.lab.disks.test_guests import add_image, build
 from tests.lab.harness.basics import wait

@@ -42,11 +42,11 @@ sys.exit(0 if same else "The disk has other content.")
 LIBRARY = b"""
 import dataclasses, json, sys
 sys.path.insert(0, "/usr/local/lib/cairn/library/current")
-from ansible_collections.cairn.hci.plugins.module_utils.backup import expiry
-from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
-from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import read_settings
-from ansible_collections.cairn.hci.plugins.module_utils.operations import records
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import open_store
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup import expiry
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.restic import Restic
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.settings import read_settings
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations import records
+from ansible_collections.cairn.hci.plugins.module_utils.engines.store.opener import open_store
 settings = read_settings()
 for vm in sys.argv[2:]:
     settings = dataclasses.replace(settings, vms={vm: settings.vms[vm] | {"keep": {"daily": 1}}})

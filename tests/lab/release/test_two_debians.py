@@ -14,7 +14,7 @@ import sys
 from xml.etree import ElementTree as ET
 import libvirt
 sys.path.insert(0, "/usr/local/lib/cairn/library/current")
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.cpu import Processor, cpu_text
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.cpu import Processor, cpu_text
 connection = libvirt.open("qemu:///system")
 node, cpu = Processor(connection, "qemu"), ET.fromstring(connection.lookupByName("cores").XMLDesc()).find("cpu")
 print(node.accepts(ET.tostring(cpu, "unicode")), node.accepts(cpu_text(cpu)))

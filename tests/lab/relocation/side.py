@@ -27,7 +27,7 @@ print(json.dumps([struct.unpack_from("<II", data, 512 * number) for number in ra
 # Lets the gate stand still at a moment that lasts milliseconds otherwise.
 HOLD = """
     import pathlib, threading
-    from ansible_collections.cairn.hci.plugins.module_utils.relocation import gate, tunnel
+    from ansible_collections.cairn.hci.plugins.module_utils.verbs.move_to_cluster import gate, tunnel
     def hold(*_arguments):
         pathlib.Path({held!r}).touch()
         threading.Event().wait()

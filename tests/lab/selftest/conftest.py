@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import is_healthy
+from ansible_collections.cairn.hci.plugins.module_utils.engines.ceph.health import is_healthy
 
 from tests.lab.harness.basics import succeed, wait
 from tests.lab.harness.machines import Machines

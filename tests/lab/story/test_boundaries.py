@@ -6,7 +6,7 @@ import socket
 from contextlib import suppress
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.network.firewall_rules import OWN_TAPS
+from ansible_collections.cairn.hci.plugins.module_utils.engines.network.firewall_rules import OWN_TAPS
 
 from tests.lab.harness.machines import Machines
 

@@ -6,8 +6,8 @@ import json
 from xml.etree import ElementTree as ET
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import Capabilities, Normaliser
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.to_xml import domain_xml
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.options import Capabilities, Normaliser
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.to_xml import domain_xml
 
 from tests.lab.harness.machines import Machines
 

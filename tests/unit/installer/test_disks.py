@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.installer import layout
-from ansible_collections.cairn.hci.plugins.module_utils.installer.installation import Installations
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.installer import layout
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.installer.installation import Installations
 
 PATH = "/dev/disk/by-id/ata-A_1"
 WORD = "ata-A_1@0123"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from types import SimpleNamespace
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup.request import state_of
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.request import state_of
 from cairn.server.runs import verbs
 
 

@@ -6,7 +6,7 @@ import shutil
 from pathlib import Path
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import copies as laptop
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.login import Login
 from cairn.server.inventory import copies

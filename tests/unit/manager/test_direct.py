@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.report import NOTHING
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.ceph.report import NOTHING
 from cairn.models import UNDER_WAY, ChangeState, Edit, Run, RunState
 from cairn.server.changes import Changes
 from cairn.server.runs import Catalogue, Runs

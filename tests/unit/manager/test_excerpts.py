@@ -11,7 +11,7 @@ from random import Random
 
 import pytest
 import yaml
-from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
+from ansible_collections.cairn.hci.plugins.module_utils.base.units import parse_size
 from cairn.errors import Refused
 from cairn.models import Edit
 from cairn.server.inventory.files.entries import cut

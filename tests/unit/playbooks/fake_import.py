@@ -8,7 +8,7 @@ from pathlib import Path
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.plugins.action import ActionBase
-from ansible_collections.cairn.hci.plugins.module_utils.steps.rbd_import import OPTIONS
+from ansible_collections.cairn.hci.plugins.module_utils.programs.steps.rbd_import import OPTIONS
 
 
 class ActionModule(ActionBase):

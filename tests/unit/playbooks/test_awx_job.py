@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from ansible import context
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import awx_job
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.way import login
 

@@ -13,9 +13,9 @@ from threading import Thread
 
 import pytest
 
-from tests.unit.plugins.module_utils.image.appliances import MIB, disk, drive, envelope, item, ova, raw, system
-from tests.unit.plugins.module_utils.image.pool import PASSWORD, Host
-from tests.unit.plugins.module_utils.image.xvas import xva
+from tests.unit.plugins.module_utils.engines.image.appliances import MIB, disk, drive, envelope, item, ova, raw, system
+from tests.unit.plugins.module_utils.engines.image.pool import PASSWORD, Host
+from tests.unit.plugins.module_utils.engines.image.xvas import xva
 
 pytestmark = pytest.mark.slow
 

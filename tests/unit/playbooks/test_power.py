@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.calls import failure
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.base.calls import failure
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
 
 from .conftest import Play
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 
 import yaml
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Change, create, diff, remove
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import Change, create, diff, remove
 
 from tests.unit.programs import ROOT
 

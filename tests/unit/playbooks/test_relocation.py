@@ -8,9 +8,9 @@ import textwrap
 
 import pytest
 import yaml
-from ansible_collections.cairn.hci.plugins.module_utils import library
-from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import Move
-from ansible_collections.cairn.hci.plugins.module_utils.relocation.ticket import to_ticket
+from ansible_collections.cairn.hci.plugins.module_utils.base import library
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.custody import Move
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.move_to_cluster.ticket import to_ticket
 
 from tests.unit.plugins.plugin_utils.conftest import World
 from tests.unit.programs import LOCAL

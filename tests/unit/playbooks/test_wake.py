@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from ansible_collections.cairn.hci.plugins.module_utils.calls import failure
-from ansible_collections.cairn.hci.plugins.module_utils.resource import NotInstalled, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.base.calls import failure
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import NotInstalled, ResourceError
 
 from .conftest import Play
 

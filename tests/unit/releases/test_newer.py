@@ -9,14 +9,14 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import Restic
-from ansible_collections.cairn.hci.plugins.module_utils.formats import UnknownFormat
-from ansible_collections.cairn.hci.plugins.module_utils.mirror import guard
-from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import held, record_text
-from ansible_collections.cairn.hci.plugins.module_utils.restore.repository import NoBackup, open_disk
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot import records
+from ansible_collections.cairn.hci.plugins.module_utils.base.formats import UnknownFormat
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.sites.record import held, record_text
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.restic import Restic
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.restore.repository import NoBackup, open_disk
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.second_cluster import guard
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.snapshot import records
 
-from tests.unit.plugins.module_utils.pools.fake import Pools
+from tests.unit.plugins.module_utils.engines.pools.fake import Pools
 
 
 def test_a_vm_stays_off_if_the_other_cluster_s_record_is_newer(monkeypatch: pytest.MonkeyPatch) -> None:

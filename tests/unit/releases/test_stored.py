@@ -14,12 +14,17 @@ from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.action.recovery import ActionModule
-from ansible_collections.cairn.hci.plugins.module_utils.formats import VERSIONS, UnknownFormat, understood, versioned
-from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import Held, held, record_text
-from ansible_collections.cairn.hci.plugins.module_utils.operations import custody
-from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import table as mirrored
-from ansible_collections.cairn.hci.plugins.module_utils.pools.stored import table as stored
-from ansible_collections.cairn.hci.plugins.module_utils.relocation.ticket import from_ticket
+from ansible_collections.cairn.hci.plugins.module_utils.base.formats import (
+    VERSIONS,
+    UnknownFormat,
+    understood,
+    versioned,
+)
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations import custody
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.sites.record import Held, held, record_text
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.drbd import table as mirrored
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.stored import table as stored
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.move_to_cluster.ticket import from_ticket
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import inventory_folder, laptop
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.archive import RECOVERY
 from cairn.server.inventory import Inventory
@@ -42,7 +47,7 @@ inventory_folder.create_folder(folder, "nodes:", {{"192.0.2.11": ["{HOST_KEY}"]}
 print(laptop.passphrase_file(folder).read_text())
 """
 WRITE_MIRROR = """
-from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import record_text
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.sites.record import record_text
 print(record_text("web.1", "east", 3, ["web.1.disk0", "web.1.data"]))
 """
 

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt import report
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt import report
 
 ROLE = Path(__file__).parents[3] / "roles/libvirt"
 

@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.agent import bound_tpm, tpm
+from ansible_collections.cairn.hci.plugins.module_utils.programs.agent import bound_tpm, tpm
 
 from tests.unit.programs import ROOT
 

@@ -13,7 +13,7 @@ from types import ModuleType
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.agent import membership
+from ansible_collections.cairn.hci.plugins.module_utils.programs.agent import membership
 
 
 def serve(path: Path, answers: dict[str, Any]) -> list[str]:
@@ -53,7 +53,7 @@ nodelist {
 @pytest.fixture
 def elections(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> ModuleType:
     """The program, with its files in a temporary folder."""
-    found = importlib.import_module("ansible_collections.cairn.hci.plugins.module_utils.agent.elections")
+    found = importlib.import_module("ansible_collections.cairn.hci.plugins.module_utils.programs.agent.elections")
     (tmp_path / "corosync.conf").write_text(COROSYNC)
     monkeypatch.setattr(membership, "COROSYNC", tmp_path / "corosync.conf")
     monkeypatch.setattr(found, "ADMIN_SOCKETS", tmp_path)

@@ -6,7 +6,7 @@ import json
 import threading
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.agent import epochs
+from ansible_collections.cairn.hci.plugins.module_utils.programs.agent import epochs
 
 
 class Client:

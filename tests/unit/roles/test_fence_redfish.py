@@ -17,10 +17,10 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils import library
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
-from ansible_collections.cairn.hci.plugins.module_utils.node import bmc as node_bmc
-from ansible_collections.cairn.hci.plugins.module_utils.node import versions
+from ansible_collections.cairn.hci.plugins.module_utils.base import library
+from ansible_collections.cairn.hci.plugins.module_utils.base.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.engines.node import bmc as node_bmc
+from ansible_collections.cairn.hci.plugins.module_utils.engines.node import versions
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import programs
 
 from tests.unit.programs import ansible
@@ -96,8 +96,8 @@ def node(tmp_path_factory: pytest.TempPathFactory) -> Path:
     root = tmp_path_factory.mktemp("node")
     path, link = root / "usr/sbin/fence_cairn_bmc", root / "current"
     path.parent.mkdir(parents=True)
-    path.write_text(programs.launcher("agent.fence_cairn_bmc").replace(str(library.CURRENT), str(link)))
-    versions.build(link, programs.needed("agent.fence_cairn_bmc", "node.redfish"))
+    path.write_text(programs.launcher("programs.agent.fence_cairn_bmc").replace(str(library.CURRENT), str(link)))
+    versions.build(link, programs.needed("programs.agent.fence_cairn_bmc", "engines.node.redfish"))
     agent = next(link.glob("**/fence_cairn_bmc.py"))
     agent.write_text(agent.read_text().replace('"/run/cairn/', f'"{root}/'))
     (root / "attrd_updater").write_text(f'#!/bin/sh\necho "$@" > {root}/attribute\n')

@@ -10,9 +10,9 @@ from types import ModuleType, SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils import basics
-from ansible_collections.cairn.hci.plugins.module_utils.agent import ceph_mark, mark, membership, silence
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.base import basics
+from ansible_collections.cairn.hci.plugins.module_utils.base.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.programs.agent import ceph_mark, mark, membership, silence
 
 from tests.unit.programs import AGENTS, load_program
 

@@ -10,9 +10,9 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
-from ansible_collections.cairn.hci.plugins.module_utils.network import firewall, firewall_rules, reserved
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.base.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.engines.network import firewall, firewall_rules, reserved
 
 from tests.unit.roles.test_protection import LIBC, PATIENCE, hexadecimal, opened, run
 

@@ -14,7 +14,7 @@ from types import SimpleNamespace
 
 import pytest
 
-PACKAGE = "ansible_collections.cairn.hci.plugins.module_utils.agent"
+PACKAGE = "ansible_collections.cairn.hci.plugins.module_utils.programs.agent"
 PROGRAMS = (
     "lookout",
     "steering",

@@ -9,7 +9,7 @@ from types import ModuleType, SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils import basics
+from ansible_collections.cairn.hci.plugins.module_utils.base import basics
 
 from tests.unit.programs import AGENTS, load_program
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.agent import processes, vm
-from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.names import device_of
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import FOLDERS
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.lvm.names import device_of
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.names import FOLDERS
+from ansible_collections.cairn.hci.plugins.module_utils.programs.agent import processes, vm
 
 FILE, DEVICE = f"{FOLDERS}/nas/a.disk0/disk.qcow2", device_of("san", "a.disk0")
 

@@ -12,8 +12,8 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import own_tap
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.options import own_tap
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.ip import address
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import protection
 from jinja2 import Environment

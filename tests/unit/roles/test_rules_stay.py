@@ -16,9 +16,9 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.agent import guard, lookout, ruleset, steering
-from ansible_collections.cairn.hci.plugins.module_utils.agent import protection as program
-from ansible_collections.cairn.hci.plugins.module_utils.network import firewall_rules, protection, reserved
+from ansible_collections.cairn.hci.plugins.module_utils.engines.network import firewall_rules, protection, reserved
+from ansible_collections.cairn.hci.plugins.module_utils.programs.agent import guard, lookout, ruleset, steering
+from ansible_collections.cairn.hci.plugins.module_utils.programs.agent import protection as program
 
 from tests.unit.roles.test_firewall import service
 from tests.unit.roles.test_protection import ruleset as security_groups

@@ -5,10 +5,10 @@ from __future__ import annotations
 import subprocess
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.agent import processes, revival, settle, storage_vm, vm
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt import arrival, power
-from ansible_collections.cairn.hci.plugins.module_utils.node.members import Members
-from ansible_collections.cairn.hci.plugins.module_utils.operations import claims, work
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations import claims, work
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt import arrival, power
+from ansible_collections.cairn.hci.plugins.module_utils.engines.node.members import Members
+from ansible_collections.cairn.hci.plugins.module_utils.programs.agent import processes, revival, settle, storage_vm, vm
 
 from tests.unit.store import Cluster, MemoryStore
 

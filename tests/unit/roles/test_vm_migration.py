@@ -6,7 +6,7 @@ import itertools
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.arrival import marked
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.arrival import marked
 
 from tests.unit.programs import AGENTS, load_program
 

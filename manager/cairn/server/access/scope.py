@@ -10,8 +10,8 @@ from difflib import get_close_matches
 from functools import partial
 from typing import Any, TypeVar, cast
 
-from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
-from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.claims import Entry
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.capabilities import CAPABILITIES
 from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.quotas import ABOUT
 
 from cairn.errors import Forbidden, Missing, Refused

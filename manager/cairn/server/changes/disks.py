@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.names import HELD
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import HOME
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.guest import NVRAM, TPM
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.positions import disk_names

@@ -11,7 +11,7 @@ from contextlib import suppress
 from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Any, Self
 
-from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.claims import Entry
 
 from cairn.errors import Conflict, Missing, Unavailable
 from cairn.models import (

@@ -22,7 +22,7 @@ class Examinations:
         self.asked: dict[tuple[str, ...], tuple[float, asyncio.Task[Any]]] = {}
 
     async def ask(self, node: str, address: str, question: str, arguments: dict[str, Any], fresh: float = FRESH) -> Any:
-        """Return a node's answer to a question of watch/examine.py."""
+        """Return a node's answer to a question of programs/watch/examine.py."""
         key, now = (address, question, json.dumps(arguments)), time.monotonic()
         self.asked = {one: (until, task) for one, (until, task) in self.asked.items() if until > now or not task.done()}
         if key not in self.asked:

@@ -7,7 +7,7 @@ import socket
 from collections.abc import Coroutine
 from contextlib import suppress
 
-from ansible_collections.cairn.hci.plugins.module_utils.watch.serial import replayed
+from ansible_collections.cairn.hci.plugins.module_utils.programs.watch.serial import replayed
 
 from cairn.server.cluster.ssh import Ssh, end, send
 

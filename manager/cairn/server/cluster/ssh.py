@@ -13,7 +13,7 @@ from contextlib import suppress
 from functools import cache
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.module_utils import library
+from ansible_collections.cairn.hci.plugins.module_utils.base import library
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs.programs import PACKAGE, needed
 
 # A node is silent after 4 s. The programs' answers can be as long as a large CIB.
@@ -41,7 +41,7 @@ def packed(program: str) -> bytes:
     """
     archive = io.BytesIO()
     with zipfile.ZipFile(archive, "w", zipfile.ZIP_DEFLATED) as file:
-        files = needed(f"watch.{program}")
+        files = needed(f"programs.watch.{program}")
         for name, content in files.items():
             file.writestr(f"{library.INSIDE}/{name}", content)
         for package in sorted({one for name in files for one in Path(library.INSIDE, name).parents[:-1]}):
@@ -70,8 +70,8 @@ class Ssh:
     async def start(
         self, address: str, program: str, *arguments: str, master: bool = False, limit: int = LONGEST_LINE
     ) -> Process:
-        """Start one of the programs in module_utils/watch on a node, with pipes to and from it."""
-        words = shlex.join(["python3", "-uc", START, f"{PACKAGE}.watch.{program}", *arguments])
+        """Start one of the programs in module_utils/programs/watch on a node, with pipes to and from it."""
+        words = shlex.join(["python3", "-uc", START, f"{PACKAGE}.programs.watch.{program}", *arguments])
         command = [*self.command(address, master=master), words]
         process = await asyncio.create_subprocess_exec(*command, stdin=PIPE, stdout=PIPE, stderr=DEVNULL, limit=limit)
         assert process.stdin

@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from asyncio.subprocess import Process
 
-from ansible_collections.cairn.hci.plugins.module_utils.watch.shell import BLOCK, READY, keys, window
+from ansible_collections.cairn.hci.plugins.module_utils.programs.watch.shell import BLOCK, READY, keys, window
 
 from cairn.errors import Unavailable
 from cairn.models import Window

@@ -6,7 +6,7 @@ import logging
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING
 
-from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import Stage
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.custody import Stage
 
 from cairn.errors import Refused
 from cairn.models import Role, Run, VmState

@@ -5,8 +5,8 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.base.units import parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import foreign, foreign_notes
 
 from cairn.errors import Conflict, Refused

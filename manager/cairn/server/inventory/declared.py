@@ -7,7 +7,11 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES, CEPH, Capabilities
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.capabilities import (
+    CAPABILITIES,
+    CEPH,
+    Capabilities,
+)
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import flavours
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine, default_pool
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import listed

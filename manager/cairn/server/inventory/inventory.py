@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from functools import cache, cached_property
 from pathlib import Path
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import MOST_HOSTS
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import with_new_names
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some

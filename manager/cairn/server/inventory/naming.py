@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
+from ansible_collections.cairn.hci.plugins.module_utils.base.units import parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import nic_names
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.positions import Disk, disk_names, rivals
 

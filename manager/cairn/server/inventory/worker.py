@@ -29,7 +29,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import AnsibleVaultError, EncryptedString, VaultLib, is_encrypted
 from ansible.vars.hostvars import HostVars, HostVarsVars
 from ansible.vars.manager import VariableManager
-from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
+from ansible_collections.cairn.hci.plugins.module_utils.base.problem import Problem
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.specs import schema_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.internals.inventory import parsed_files

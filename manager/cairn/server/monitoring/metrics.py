@@ -8,7 +8,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from ansible_collections.cairn.hci.plugins.module_utils.prometheus import Sample, exposition
+from ansible_collections.cairn.hci.plugins.module_utils.base.prometheus import Sample, exposition
 from cryptography import x509
 from fastapi import APIRouter, Request
 from fastapi.responses import PlainTextResponse

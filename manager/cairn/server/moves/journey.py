@@ -16,8 +16,8 @@ from contextlib import suppress
 from datetime import UTC, datetime
 from functools import partial
 
-from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import Stage
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.custody import Stage
 from ansible_collections.cairn.hci.plugins.plugin_utils.verbs.courier import RECEIVE, SEND, Courier
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.cloud_init import PRIVATE
 

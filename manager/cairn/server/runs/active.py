@@ -7,8 +7,8 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.spec import SHUTDOWN_TIMEOUT
-from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.conflicts import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.spec import SHUTDOWN_TIMEOUT
 
 from cairn.errors import Refused
 from cairn.models import Level, Problem, Run, RunState, Verb

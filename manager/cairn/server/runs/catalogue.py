@@ -8,8 +8,8 @@ from functools import cached_property
 from typing import Any
 
 import yaml
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.take import check_name
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.snapshot.take import check_name
 
 from cairn.errors import Missing, Refused
 from cairn.models import Problem, Question, Verb

@@ -8,8 +8,8 @@ from functools import cached_property, partial
 from pathlib import Path
 
 from ansible_collections.cairn.hci.plugins.filter.vms import complete_seeds, removal_problem
-from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.conflicts import Operation
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import Plan
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import pool_addresses
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.config_file import AS_GIVEN
-from ansible_collections.cairn.hci.plugins.module_utils.trash.contents import BASE
+from ansible_collections.cairn.hci.plugins.module_utils.base.config_file import AS_GIVEN
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.trash.contents import BASE
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import HOME
 
 from cairn.models import Effect, EffectCode, Restart

@@ -12,7 +12,7 @@ import sys
 import traceback
 from collections.abc import Callable
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object, ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import Object, ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.specs import ROLES
 from ansible_collections.cairn.hci.plugins.plugin_utils.internals.tasks import use_local_folder
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library

@@ -11,8 +11,8 @@ import os
 from collections.abc import Iterator
 from contextlib import suppress
 
-from ansible_collections.cairn.hci.plugins.module_utils.look.ceph import NO_CLUSTER
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.state.ceph import NO_CLUSTER
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.read import node_options
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library

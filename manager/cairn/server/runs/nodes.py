@@ -11,8 +11,8 @@ from contextlib import suppress
 from pathlib import Path
 from subprocess import DEVNULL, PIPE, Popen
 
-from ansible_collections.cairn.hci.plugins.module_utils.calls import SAYS
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.base.calls import SAYS
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import Object
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
 # It names the version of the code that this process has loaded.

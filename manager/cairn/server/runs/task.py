@@ -8,9 +8,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import UTC, datetime
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.operations import stamps
-from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import WAITS_FOR
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations import stamps
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.claims import WAITS_FOR
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import plain
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 

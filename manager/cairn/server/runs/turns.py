@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation, blocks
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.conflicts import Operation, blocks
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.table import VERBS
 
 # What a verb does to the VMs that it names. Any other verb takes its claims on the nodes when it needs them.

@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from contextlib import suppress
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.backups import WAIT_SECONDS, Following
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.table import VERBS
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs.library import step

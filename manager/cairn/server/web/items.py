@@ -10,7 +10,7 @@ from collections.abc import Callable, Collection, Sequence
 from itertools import count
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.way import is_inside
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import nic_names

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from ansible_collections.cairn.hci.plugins.module_utils.health.pools import SeenPool, troubled_vms
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Condition, Trouble
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.pools import SeenPool, troubled_vms
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.pool import Condition, Trouble
 
 from cairn.models import State
 from cairn.words import size

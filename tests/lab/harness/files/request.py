@@ -8,11 +8,11 @@ from __future__ import annotations
 import subprocess
 import sys
 
-from ansible_collections.cairn.hci.plugins.module_utils.backup import records
-from ansible_collections.cairn.hci.plugins.module_utils.backup.snapshots import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.migration import Migrations
-from ansible_collections.cairn.hci.plugins.module_utils.resource import converge
-from ansible_collections.cairn.hci.plugins.module_utils.store.opener import connection
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import converge
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.migration import Migrations
+from ansible_collections.cairn.hci.plugins.module_utils.engines.store.opener import connection
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup import records
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.snapshots import CONNECTION
 
 
 def main(verb: str, name: str) -> None:

@@ -11,7 +11,7 @@ import tracemalloc
 from datetime import UTC, datetime, timedelta
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.base.command import wait
 from cairn.models import AuditEntry, AuditSearch, Shell
 from cairn.server.audit import AuditLog, allowance, log
 from cairn.server.audit.export import exported

@@ -17,7 +17,7 @@ from typing import Any
 import httpx
 import pytest
 import yaml
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.base.command import wait
 from cairn.models import Role, User
 from cairn.server.__main__ import serve_grafana
 from cairn.server.manager import Manager

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.cairn.hci.plugins.module_utils.agent import cairn_backup
+from ansible_collections.cairn.hci.plugins.module_utils.programs.agent import cairn_backup
 from cairn import cli
 from cairn.cli.manual import page
 from cairn.cli.settings import read

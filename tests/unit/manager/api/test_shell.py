@@ -8,7 +8,7 @@ import subprocess
 import termios
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.base.command import wait
 from cairn.client import Cairn
 from cairn.models import NodeState, Program, Role
 from cairn.server.shells import Shells

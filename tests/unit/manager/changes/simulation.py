@@ -16,10 +16,10 @@ from types import SimpleNamespace
 
 import yaml
 from ansible_collections.cairn.hci.plugins.filter.vms import vm_steps
-from ansible_collections.cairn.hci.plugins.module_utils import resource
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt import plan as domains
-from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.report import NOTHING
-from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
+from ansible_collections.cairn.hci.plugins.module_utils.base import resource
+from ansible_collections.cairn.hci.plugins.module_utils.base.units import format_size, parse_size
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt import plan as domains
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.ceph.report import NOTHING
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.steps import CLUSTER, DISKS, REMOVE
 from cairn.server import play
 from cairn.server.changes import Changes

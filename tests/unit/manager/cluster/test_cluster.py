@@ -26,7 +26,7 @@ source, (address, command) = open(0, "rb", 0, closefd=False), sys.argv[-2:]
 left = int(source.readline())
 while left:
     left -= len(source.read(left))
-if "watch.serial" in command:
+if "programs.watch.serial" in command:
     os.write(1, b"login: ")
     while heard := os.read(0, 100):
         os.write(1, heard)

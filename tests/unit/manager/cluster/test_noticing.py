@@ -7,9 +7,9 @@ import json
 from dataclasses import replace
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import ON_REQUEST
-from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
-from ansible_collections.cairn.hci.plugins.module_utils.operations.work import Hold, Job, Note
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.claims import Entry
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.work import Hold, Job, Note
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.power import ON_REQUEST
 from cairn.cli import show
 from cairn.models import VmState
 from cairn.server import background

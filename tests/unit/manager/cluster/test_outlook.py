@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import capacity
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import capacity
 from cairn.server.cluster.outlook.affinity import domains, strict
 from cairn.server.cluster.outlook.capacity import Free, nodes_for_pairs
 from cairn.server.cluster.outlook.losses import Losses, estimate, simulate

@@ -11,8 +11,8 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.tiny.mark import guest_uuid
-from ansible_collections.cairn.hci.plugins.module_utils.watch.machine import addresses
+from ansible_collections.cairn.hci.plugins.module_utils.engines.tiny.mark import guest_uuid
+from ansible_collections.cairn.hci.plugins.module_utils.programs.watch.machine import addresses
 from cairn.models import Level, NodeState, VmState
 from cairn.server.cluster.news.domains import Domain
 from cairn.server.cluster.news.known import Known

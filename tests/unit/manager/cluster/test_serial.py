@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.watch.serial import log
+from ansible_collections.cairn.hci.plugins.module_utils.programs.watch.serial import log
 
 DRAWN = "\x1b[2J\x1b[1;1H\x1b[0;32m  OK  \x1b[0m\x1b(B\x1b[?25h größer\r\nlogin: ".encode()
 QUESTIONS = [b"[6n", b"[?6n", b"[c", b"[>0c", b"Z", b"[18t", b"[?2026$p", b"[>q", b"[?u", b"[?1004h", b"[?1000;1006h"]

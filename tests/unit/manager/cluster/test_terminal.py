@@ -7,7 +7,7 @@ import re
 from pathlib import Path
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.base.command import wait
 from cairn.errors import Unavailable
 from cairn.models import Window
 from cairn.server.cluster.ssh import Ssh

@@ -8,7 +8,7 @@ from functools import partialmethod
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.base.command import wait
 from cairn.client import Cairn
 from cairn.errors import Conflict, Forbidden, Missing, Refused, Unavailable
 from cairn.models import Edit, Handover, Move, MoveOrder, MoveStep, Problem, Reach, Role, Run, RunState, Vm, VmState

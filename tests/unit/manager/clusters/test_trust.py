@@ -6,7 +6,7 @@ import json
 from collections.abc import Callable, Iterator
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.base.command import wait
 from cairn.errors import Forbidden, Missing, Refused, Unavailable
 from cairn.models import ClusterAddress, Edit, Reach, Role, Trust
 from cairn.server.people.person import People, Person

@@ -10,14 +10,14 @@ from html.parser import HTMLParser
 from pathlib import Path
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.base.command import wait
 from cairn.errors import Missing
 from cairn.models import Edit, Mirror, State, Vm, VmState, Window
 from cairn.server import web
 from cairn.server.forward import markup
 from websockets.exceptions import ConnectionClosedOK
 
-from tests.unit.plugins.module_utils.image.appliances import raw
+from tests.unit.plugins.module_utils.engines.image.appliances import raw
 
 from ..demo.served import Served
 from .conftest import Browse

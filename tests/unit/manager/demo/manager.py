@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import httpx
-from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.claims import Entry
 from cairn.models import Role
 from cairn.server.changes import Changes
 from cairn.server.inventory import Inventory

@@ -9,7 +9,7 @@ from datetime import UTC, datetime
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.filter.vms import inventory_lines
-from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
+from ansible_collections.cairn.hci.plugins.module_utils.base.units import format_size, parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.positions import disk_names
 from cairn.models import Backup, Disk, Effect, Nic, Node, NodeState, Problem, Run, Snapshot, StoredImage, Vm, VmState
 from cairn.server.inventory import Inventory

@@ -14,7 +14,7 @@ from typing import Any
 from unittest.mock import patch
 
 import anyio
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.base.command import wait
 from cairn.client import Cairn, fingerprint_of
 from cairn.models import ClusterAddress, Reach, Role, Trust
 from cairn.server.__main__ import web_server

@@ -8,7 +8,7 @@ from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.claims import Entry
 from cairn.models import Run, RunState, Step, Task
 from cairn.server.runs.folder import Folder
 from cairn.server.tasklist import belongs

@@ -21,7 +21,7 @@ from cairn.server.settings import Settings
 from cairn.server.uploads import Uploads
 from passlib.hash import sha512_crypt
 
-from tests.unit.plugins.module_utils.image.appliances import drive, envelope, item, ova, raw, system
+from tests.unit.plugins.module_utils.engines.image.appliances import drive, envelope, item, ova, raw, system
 
 from ..conftest import HOSTS, OPS1, Bring, Visit
 from ..demo.manager import simulate

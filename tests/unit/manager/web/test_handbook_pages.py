@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.cairn.hci.plugins.module_utils.health.codes import CODES
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.codes import CODES
 from cairn.server.web.pages import handbook
 from fastapi.testclient import TestClient
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.options import derive_mac
 from cairn.models import Change, ChangeState, Problem, RunState
 
 from .conftest import GIB, Desk

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 from ansible.errors import AnsibleConnectionFailure
 from ansible_collections.cairn.hci.plugins.action.health_info import ActionModule
-from ansible_collections.cairn.hci.plugins.module_utils.look import health
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.state import health
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
 LOST = AnsibleConnectionFailure("No route to host")

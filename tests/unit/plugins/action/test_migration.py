@@ -6,7 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.cairn.hci.plugins.action import migration
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cib_migrations
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cib_migrations
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import run_lock
 
 

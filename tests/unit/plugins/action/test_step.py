@@ -7,7 +7,7 @@ import re
 from pathlib import Path
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library, programs
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import steps
 
@@ -55,5 +55,5 @@ def test_vm_steps_brings_the_code_of_all_its_calls():
     names = set(re.findall(r'(?:yield |\[\()"(\w+)", ', source))
     assert {"node_image", "vm", "vm_record"} <= names
     files = {name: library.entry_of(name).target.__module__.partition("module_utils.")[2] for name in names}
-    packed = programs.needed("steps.vm_steps")
+    packed = programs.needed("programs.steps.vm_steps")
     assert [name for name, file in files.items() if f"{file.replace('.', '/')}.py" not in packed] == []

@@ -10,15 +10,15 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils import etcd as client
-from ansible_collections.cairn.hci.plugins.module_utils.health.cluster import judge
-from ansible_collections.cairn.hci.plugins.module_utils.look import etcd as look_etcd
-from ansible_collections.cairn.hci.plugins.module_utils.look import health, redundancy
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.node import ClusterNodes
-from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import Copies
-from ansible_collections.cairn.hci.plugins.module_utils.store import etcd_report
-from ansible_collections.cairn.hci.plugins.module_utils.store.interface import StoreSilent
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.cluster import judge
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.node import ClusterNodes
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.state import etcd as look_etcd
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.state import health, redundancy
+from ansible_collections.cairn.hci.plugins.module_utils.engines import etcd as client
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.capabilities import CAPABILITIES
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.pool import Copies
+from ansible_collections.cairn.hci.plugins.module_utils.engines.store import etcd_report
+from ansible_collections.cairn.hci.plugins.module_utils.engines.store.interface import StoreSilent
 from ansible_collections.cairn.hci.plugins.plugin_utils.reports.overview import overview
 
 NODES = ["node1", "node2", "node3"]

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.node import bmc_user, ipmi
+from ansible_collections.cairn.hci.plugins.module_utils.engines.node import bmc_user, ipmi
 
 Run = Callable[..., dict[str, Any]]
 FENCE = {"name": "cairn-fence", "password": "Xk4-pT9_mq2.Lw7"}

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.image import iso
+from ansible_collections.cairn.hci.plugins.module_utils.engines.image import iso
 
 pycdlib = pytest.importorskip("pycdlib")
 

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils import config_file
+from ansible_collections.cairn.hci.plugins.module_utils.base import config_file
 
 Run = Callable[..., dict[str, Any]]
 OWNERS = {"owner": getpass.getuser(), "group": grp.getgrgid(os.getgid()).gr_name}

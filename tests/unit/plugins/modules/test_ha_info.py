@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.look import pacemaker
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cli
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.state import pacemaker
 
 SHOWN = '<r><summary><current_dc name="node1"/></summary><nodes><node name="node17" online="{}"/></nodes></r>'
 

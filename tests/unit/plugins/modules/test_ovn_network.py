@@ -10,12 +10,12 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.module import SilentModule
-from ansible_collections.cairn.hci.plugins.module_utils.ovn.database import Northbound
-from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import port_name
-from ansible_collections.cairn.hci.plugins.module_utils.ovn.report import describe_networks
-from ansible_collections.cairn.hci.plugins.module_utils.ovn.rows import router_mac
-from ansible_collections.cairn.hci.plugins.module_utils.watch import routers
+from ansible_collections.cairn.hci.plugins.module_utils.base.module import SilentModule
+from ansible_collections.cairn.hci.plugins.module_utils.engines.ovn.database import Northbound
+from ansible_collections.cairn.hci.plugins.module_utils.engines.ovn.port import port_name
+from ansible_collections.cairn.hci.plugins.module_utils.engines.ovn.report import describe_networks
+from ansible_collections.cairn.hci.plugins.module_utils.engines.ovn.rows import router_mac
+from ansible_collections.cairn.hci.plugins.module_utils.programs.watch import routers
 
 Configure = Callable[..., dict[str, Any]]
 WEB1, WEB2, DB1 = (f"52:54:00:00:00:0{number}" for number in (1, 2, 3))

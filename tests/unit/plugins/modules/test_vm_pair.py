@@ -5,8 +5,8 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.pools import storage
-from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import pairing, table
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools import storage
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.drbd import pairing, table
 
 WEB = {"name": "web1", "pool": "twin"}
 

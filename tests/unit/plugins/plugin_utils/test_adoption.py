@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.cairn.hci.plugins.module_utils.adoption.survey import without_secrets
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.report import conf_sections
-from ansible_collections.cairn.hci.plugins.module_utils.discovery.server import time_servers
+from ansible_collections.cairn.hci.plugins.module_utils.engines.ceph.report import conf_sections
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.adoption.survey import without_secrets
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.discovery.server import time_servers
 from ansible_collections.cairn.hci.plugins.plugin_utils.adoption import (
     ceph_ansible,
     comparison,

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.options import derive_mac
 
 from .conftest import GIB, Change, both, device, domain, put
 

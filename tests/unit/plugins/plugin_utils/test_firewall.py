@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils import etcd
-from ansible_collections.cairn.hci.plugins.module_utils.agent import causes
-from ansible_collections.cairn.hci.plugins.module_utils.benchmark import probe as benchmark
-from ansible_collections.cairn.hci.plugins.module_utils.image import serve
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac
-from ansible_collections.cairn.hci.plugins.module_utils.migrate import link
-from ansible_collections.cairn.hci.plugins.module_utils.relocation import gate
-from ansible_collections.cairn.hci.plugins.module_utils.selftest import probe as selftest
+from ansible_collections.cairn.hci.plugins.module_utils.engines import etcd
+from ansible_collections.cairn.hci.plugins.module_utils.engines.image import serve
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.options import derive_mac
+from ansible_collections.cairn.hci.plugins.module_utils.programs.agent import causes
+from ansible_collections.cairn.hci.plugins.module_utils.programs.selftest import probe as selftest
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.benchmark import probe as benchmark
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.migrate import link
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.move_to_cluster import gate
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import ports
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning import reserved
 

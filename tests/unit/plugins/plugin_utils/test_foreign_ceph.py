@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.report import report
+from ansible_collections.cairn.hci.plugins.module_utils.engines.ceph.report import report
 
 from .conftest import World, write_files
 

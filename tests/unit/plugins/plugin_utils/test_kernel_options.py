@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.node import system as node_system
+from ansible_collections.cairn.hci.plugins.module_utils.engines.node import system as node_system
 
 from .conftest import Change, both, domain, pci_device, put, write_files
 

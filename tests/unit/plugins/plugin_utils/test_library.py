@@ -9,8 +9,8 @@ import sys
 from pathlib import Path
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils import calls as on_node_calls
-from ansible_collections.cairn.hci.plugins.module_utils import library as on_node
+from ansible_collections.cairn.hci.plugins.module_utils.base import calls as on_node_calls
+from ansible_collections.cairn.hci.plugins.module_utils.base import library as on_node
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
 CODE = Path(on_node.__file__).parent

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import NodeSize
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.health import pool_room
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.capacity.model import NodeSize
+from ansible_collections.cairn.hci.plugins.module_utils.engines.ceph.health import pool_room
 from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import VmNeeds, check_sizes
 
 from .test_sizes import GIB, exists, room

@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.mgr import CAPS
-from ansible_collections.cairn.hci.plugins.module_utils.node.managed import digest
+from ansible_collections.cairn.hci.plugins.module_utils.engines.ceph.mgr import CAPS
+from ansible_collections.cairn.hci.plugins.module_utils.engines.node.managed import digest
 from ansible_collections.cairn.hci.plugins.plugin_utils.actions.reported import unchanged
 
 PATH = "/etc/ceph/ceph.conf"

@@ -9,8 +9,8 @@ import time
 from pathlib import Path
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
-from ansible_collections.cairn.hci.plugins.module_utils.node import lock
+from ansible_collections.cairn.hci.plugins.module_utils.base.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.engines.node import lock
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import run_lock
 
 

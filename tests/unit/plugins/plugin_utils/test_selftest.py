@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.selftest.results import PARTS, failed, held
+from ansible_collections.cairn.hci.plugins.module_utils.programs.selftest.results import PARTS, failed, held
 from ansible_collections.cairn.hci.plugins.plugin_utils.selftest import judge, report
 from ansible_collections.cairn.hci.plugins.plugin_utils.selftest.plan import Request, make_plan, refusals
 

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.image import xapi
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.units import check_server
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.base.units import check_server
+from ansible_collections.cairn.hci.plugins.module_utils.engines.image import xapi
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.servers import faults
 
 PADDED = "192.168.010.020"

@@ -9,13 +9,13 @@ from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.filter.status import status_table
-from ansible_collections.cairn.hci.plugins.module_utils.ceph import health as ceph_health
-from ansible_collections.cairn.hci.plugins.module_utils.health.ceph import ceph_problems
-from ansible_collections.cairn.hci.plugins.module_utils.health.cluster import differences
-from ansible_collections.cairn.hci.plugins.module_utils.health.nodes import certificate_problems
-from ansible_collections.cairn.hci.plugins.module_utils.health.vms import vm_problems
-from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem
-from ansible_collections.cairn.hci.plugins.module_utils.units import human
+from ansible_collections.cairn.hci.plugins.module_utils.base.problem import Problem
+from ansible_collections.cairn.hci.plugins.module_utils.base.units import human
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.ceph import ceph_problems
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.cluster import differences
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.nodes import certificate_problems
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.vms import vm_problems
+from ansible_collections.cairn.hci.plugins.module_utils.engines.ceph import health as ceph_health
 from ansible_collections.cairn.hci.plugins.plugin_utils.reports.overview import lost_lines, update_problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.reports.status import status
 

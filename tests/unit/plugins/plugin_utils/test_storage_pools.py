@@ -6,8 +6,8 @@ import json
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.disk import content
-from ansible_collections.cairn.hci.plugins.module_utils.pools.lvm.names import group_of
+from ansible_collections.cairn.hci.plugins.module_utils.engines.disk import content
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.lvm.names import group_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning import preflight
 from ansible_collections.cairn.hci.plugins.plugin_utils.read import node_options

@@ -8,10 +8,10 @@ from contextlib import closing
 import pytest
 from ansible_collections.cairn.hci.plugins.action.preflight import RunProblems
 from ansible_collections.cairn.hci.plugins.filter.vms import vm_steps
-from ansible_collections.cairn.hci.plugins.module_utils.health.codes import problem
-from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import on_behalf_of
-from ansible_collections.cairn.hci.plugins.module_utils.operations.stamps import Wish
-from ansible_collections.cairn.hci.plugins.module_utils.pools.images import Images
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.codes import problem
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.claiming import on_behalf_of
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.stamps import Wish
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.volumes.images import Images
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning import preflight
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import steps
 

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.disk import content as disk_content
+from ansible_collections.cairn.hci.plugins.module_utils.engines.disk import content as disk_content
 
 from .conftest import REPORT
 

@@ -9,7 +9,7 @@ import pytest
 import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
-from ansible_collections.cairn.hci.plugins.module_utils.node.managed import digest
+from ansible_collections.cairn.hci.plugins.module_utils.engines.node.managed import digest
 from ansible_collections.cairn.hci.plugins.plugin_utils.work import rehearsal
 from ansible_collections.cairn.hci.plugins.plugin_utils.work.parts import Part, parts_of, with_work
 

@@ -276,15 +276,16 @@ SURROUNDINGS = {
 def load(mutation=None):
     """Return the programs by name. `mutation` is the name of one, a piece of its source, and what replaces that."""
     found = {}
-    with patch.dict(sys.modules, {f"{PACKAGE}.agent": ModuleType(f"{PACKAGE}.agent")}):
-        for module in ("basics", *(f"agent.{name}" for name in NAMES)):
-            name, path = module.removeprefix("agent."), ROOT / f"plugins/module_utils/{module.replace('.', '/')}.py"
+    with patch.dict(sys.modules, {f"{PACKAGE}.programs.agent": ModuleType(f"{PACKAGE}.programs.agent")}):
+        for module in ("base.basics", *(f"programs.agent.{name}" for name in NAMES)):
+            name, path = module.rpartition(".")[2], ROOT / f"plugins/module_utils/{module.replace('.', '/')}.py"
             source = path.read_text()
             if mutation and mutation[0] == name:
                 assert source.count(mutation[1]) == 1, "the mutation no longer fits the source"
                 source = source.replace(*mutation[1:])
             found[name] = sys.modules[f"{PACKAGE}.{module}"] = ModuleType(name)
             names = vars(found[name])
+            names["__package__"] = f"{PACKAGE}.{module}".rpartition(".")[0]
             exec(compile(source, path, "exec"), names)
             names |= {key: value for key, value in SURROUNDINGS.items() if key in names} | {
                 "print": nothing,

@@ -12,8 +12,8 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.cairn.hci.plugins.module_utils.disk import smartctl
-from ansible_collections.cairn.hci.plugins.module_utils.prometheus import exposition
+from ansible_collections.cairn.hci.plugins.module_utils.base.prometheus import exposition
+from ansible_collections.cairn.hci.plugins.module_utils.engines.disk import smartctl
 from cairn.server.cluster import alerts, queries
 from cairn.server.monitoring import metrics as manager_metrics
 

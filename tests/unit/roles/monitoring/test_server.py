@@ -18,7 +18,7 @@ from typing import Any, ClassVar
 
 import pytest
 import yaml
-from ansible_collections.cairn.hci.plugins.module_utils.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.base.command import wait
 
 from tests.unit.roles.common import evaluate
 

@@ -6,10 +6,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.ceph import health
-from ansible_collections.cairn.hci.plugins.module_utils.ceph.progress import copying
-from ansible_collections.cairn.hci.plugins.module_utils.health.ceph import PLAIN, level_of
-from ansible_collections.cairn.hci.plugins.module_utils.problem import PAST
+from ansible_collections.cairn.hci.plugins.module_utils.base.problem import PAST
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.ceph import PLAIN, level_of
+from ansible_collections.cairn.hci.plugins.module_utils.engines.ceph import health
+from ansible_collections.cairn.hci.plugins.module_utils.engines.ceph.progress import copying
 
 from cairn.models import Osd, Pool, Storage
 

@@ -9,9 +9,9 @@ from datetime import UTC, datetime
 from functools import lru_cache
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt import from_xml
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.power import ON_REQUEST
-from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
+from ansible_collections.cairn.hci.plugins.module_utils.base.units import parse_size
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt import from_xml
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.power import ON_REQUEST
 
 from cairn.models import Disk, Nic, Vm, VmState
 from cairn.server.cluster.news.rates import Rates

@@ -6,8 +6,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
-from ansible_collections.cairn.hci.plugins.module_utils.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.claims import Entry
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import StoreKind, store_kind
 
 from cairn.server.cluster.news.ceph import Ceph
@@ -16,7 +16,7 @@ from cairn.server.cluster.news.machine import Machine
 from cairn.server.cluster.news.pacemaker import Status
 from cairn.server.cluster.news.saved import Archive
 
-# What is unknown while a reader on the speaker (module_utils/watch) has failed or hangs.
+# What is unknown while a reader on the speaker (module_utils/programs/watch) has failed or hangs.
 OUTDATED = {"pacemaker": "pacemaker", "ceph": "ceph", "members": "etcd", "routers": "routers"}
 
 

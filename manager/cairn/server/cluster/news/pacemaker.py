@@ -11,11 +11,11 @@ from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.basics import majority
-from ansible_collections.cairn.hci.plugins.module_utils.command import run
-from ansible_collections.cairn.hci.plugins.module_utils.ha.outlook import Outlook
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, moves
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import resource_id, vm_of
+from ansible_collections.cairn.hci.plugins.module_utils.base.basics import majority
+from ansible_collections.cairn.hci.plugins.module_utils.base.command import run
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.outlook import Outlook
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cli, moves
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.cib import resource_id, vm_of
 
 # What the tools of Debian 12 and all later ones know.
 OLD = {"validate-with": "pacemaker-3.8", "crm_feature_set": "3.16.1"}

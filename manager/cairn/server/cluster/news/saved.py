@@ -9,9 +9,9 @@ from datetime import UTC, datetime
 from functools import cached_property
 from typing import Any, TypeVar
 
-from ansible_collections.cairn.hci.plugins.module_utils.health.backups import backup_record, moment
-from ansible_collections.cairn.hci.plugins.module_utils.health.vms import stored_names
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.backups import backup_record, moment
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.vms import stored_names
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.names import HELD
 from pydantic import ValidationError
 
 from cairn.models import Backup, Mirror, Saved, Snapshot

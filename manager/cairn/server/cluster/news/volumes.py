@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, TRASHED, split
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.capabilities import CAPABILITIES
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.names import HELD, TRASHED, split
 
 # Stands for a pool with the base images that a node of a cluster without Ceph has as files.
 FILES = ""

@@ -10,7 +10,7 @@ from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.operations.claims import Entry
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.claims import Entry
 
 from cairn.errors import Refused
 from cairn.server.background import keep

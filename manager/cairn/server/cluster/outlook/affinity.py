@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import Affinity
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.capacity.model import Affinity
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Inventory, Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.ha.checks import affinities
 

@@ -6,8 +6,8 @@ from collections.abc import Set
 from dataclasses import replace
 from itertools import chain
 
-from ansible_collections.cairn.hci.plugins.module_utils.capacity.failover import PairFailover
-from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import (
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.capacity.failover import PairFailover
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.capacity.model import (
     NOWHERE,
     Affinity,
     NodeSize,
@@ -15,10 +15,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import (
     fits,
     inseparable,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.capacity.rooms import homeless
-from ansible_collections.cairn.hci.plugins.module_utils.ha.outlook import Outlook
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import overhead
-from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.capacity.rooms import homeless
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.outlook import Outlook
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.options import overhead
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.capabilities import CAPABILITIES
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import DEFAULT_POOL, POOLS
 
 from cairn.server.cluster.news.known import Known

@@ -7,7 +7,7 @@ import logging
 import time
 from collections.abc import Callable
 
-from ansible_collections.cairn.hci.plugins.module_utils.ha.outlook import Outlook
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.outlook import Outlook
 
 from cairn.models import Loss
 from cairn.server.cluster.news import pacemaker

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import fits
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import sleep
-from ansible_collections.cairn.hci.plugins.module_utils.units import natural
+from ansible_collections.cairn.hci.plugins.module_utils.base.units import natural
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.capacity.model import fits
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import sleep
 
 from cairn.models import Loss, Place, Vm
 from cairn.server.cluster.news.known import Known

@@ -7,8 +7,8 @@ from dataclasses import asdict
 from datetime import datetime
 from typing import TypeVar
 
-from ansible_collections.cairn.hci.plugins.module_utils.health.etcd import etcd_problems
-from ansible_collections.cairn.hci.plugins.module_utils.health.pools import seen_pools
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.etcd import etcd_problems
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.pools import seen_pools
 
 from cairn.models import Node, OtherPool, State, Storage, Vm, VmState
 from cairn.server.cluster.news.known import Known

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import sleep
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import BMC
-from ansible_collections.cairn.hci.plugins.module_utils.units import in_brackets, natural
+from ansible_collections.cairn.hci.plugins.module_utils.base.units import in_brackets, natural
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import sleep
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.cib import BMC
 from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.reserve import (
     advised_reserve,
     overcommitted,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Literal
 
-from ansible_collections.cairn.hci.plugins.module_utils.trash.contents import BASE
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.trash.contents import BASE
 
 from cairn.models import Occupant, Vm
 from cairn.server.cluster.news.known import Known

@@ -6,15 +6,15 @@ import time
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import chain
 
-from ansible_collections.cairn.hci.plugins.module_utils.health import ceph, etcd, nodes, pacemaker, pools, vms
-from ansible_collections.cairn.hci.plugins.module_utils.health.backups import backup_faults
-from ansible_collections.cairn.hci.plugins.module_utils.health.codes import problem
-from ansible_collections.cairn.hci.plugins.module_utils.health.work import work_problems
-from ansible_collections.cairn.hci.plugins.module_utils.operations.work import Hold
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import sleep
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib import BMC
-from ansible_collections.cairn.hci.plugins.module_utils.problem import ERROR, PAST, WARNING
-from ansible_collections.cairn.hci.plugins.module_utils.problem import Problem as Found
+from ansible_collections.cairn.hci.plugins.module_utils.base.problem import ERROR, PAST, WARNING
+from ansible_collections.cairn.hci.plugins.module_utils.base.problem import Problem as Found
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.health import ceph, etcd, nodes, pacemaker, pools, vms
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.backups import backup_faults
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.codes import problem
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.work import work_problems
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.work import Hold
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import sleep
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.cib import BMC
 
 from cairn.models import Level, Loss, NodeState, Problem, State, Vm, VmState
 from cairn.server.cluster.news.domains import Definition
@@ -24,7 +24,7 @@ from cairn.words import are, count
 AWAY = (NodeState.LOST, NodeState.SILENT, NodeState.DRAINED, NodeState.ASLEEP)
 # Seconds for which two nodes must both go on saying that they run a VM.
 OVERLAP = 10
-# After so long, the nodes have listed a new volume (module_utils/watch/pools.py).
+# After so long, the nodes have listed a new volume (module_utils/programs/watch/pools.py).
 LISTED_SECONDS = 180
 # What the readers on a node report, unless their names say it.
 SUBJECTS = {

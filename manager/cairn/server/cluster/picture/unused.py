@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, IMAGE_FILES, PROOF, UNFINISHED
-from ansible_collections.cairn.hci.plugins.module_utils.trash.contents import BASE, vm_of
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.names import HELD, IMAGE_FILES, PROOF, UNFINISHED
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.trash.contents import BASE, vm_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import HOME
 
 from cairn.models import StoredImage, Vm

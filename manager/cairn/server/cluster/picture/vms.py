@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.from_xml import network_of
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import PROOF
-from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
+from ansible_collections.cairn.hci.plugins.module_utils.base.units import parse_size
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.from_xml import network_of
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.names import PROOF
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.way import THROUGH_NODES, is_inside, way
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.nics import nic_names

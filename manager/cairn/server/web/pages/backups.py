@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.health.codes import BACKUPS
-from ansible_collections.cairn.hci.plugins.module_utils.health.vms import is_temporary
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.codes import BACKUPS
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.vms import is_temporary
 from fastapi import APIRouter
 from fastapi.responses import Response
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.health.vms import is_temporary
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.vms import is_temporary
 from fastapi import APIRouter
 from fastapi.responses import RedirectResponse, Response
 

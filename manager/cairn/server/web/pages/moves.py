@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from urllib.parse import urlencode
 
-from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import is_served
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.storage import is_served
 from fastapi import APIRouter
 from fastapi.responses import RedirectResponse, Response
 from pydantic import ValidationError

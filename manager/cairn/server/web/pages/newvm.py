@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster import flavours
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.networks import listed
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip

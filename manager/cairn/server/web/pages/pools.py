@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES, CEPH
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.capabilities import CAPABILITIES, CEPH
 from fastapi import APIRouter
 from fastapi.responses import Response
 

@@ -6,8 +6,8 @@ import re
 from functools import partial
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.address_space import default_maximum
-from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
+from ansible_collections.cairn.hci.plugins.module_utils.base.units import format_size, parse_size
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.address_space import default_maximum
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.positions import disk_names
 from fastapi import APIRouter
 from fastapi.responses import Response

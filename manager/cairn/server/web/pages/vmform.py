@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.units import format_size, parse_size
+from ansible_collections.cairn.hci.plugins.module_utils.base.units import format_size, parse_size
 from ansible_collections.cairn.hci.plugins.plugin_utils.common import ip
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.positions import disk_names
 from fastapi import APIRouter

@@ -12,19 +12,16 @@ from types import SimpleNamespace as Names
 from xml.etree import ElementTree as ET
 
 import libvirt
-from ansible_collections.cairn.hci.plugins.module_utils import basics, etcd, resource
-from ansible_collections.cairn.hci.plugins.module_utils.agent import settle, settlers
-from ansible_collections.cairn.hci.plugins.module_utils.agent import vm as agent
-from ansible_collections.cairn.hci.plugins.module_utils.backup import job
-from ansible_collections.cairn.hci.plugins.module_utils.backup.restic import to_point
-from ansible_collections.cairn.hci.plugins.module_utils.backup.settings import Settings
-from ansible_collections.cairn.hci.plugins.module_utils.operations import claims, stamps, work
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, outcome
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.vm import Vms, powers
-from ansible_collections.cairn.hci.plugins.module_utils.pools import copying, storage
-from ansible_collections.cairn.hci.plugins.module_utils.pools.capabilities import CAPABILITIES, Capabilities
-from ansible_collections.cairn.hci.plugins.module_utils.pools.places import volume_of
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import (
+from ansible_collections.cairn.hci.plugins.module_utils.base import basics, resource
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations import claims, stamps, work
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cli, outcome
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.vm import Vms, powers
+from ansible_collections.cairn.hci.plugins.module_utils.engines import etcd
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools import copying, storage
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.capabilities import CAPABILITIES, Capabilities
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.places import volume_of
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.pool import (
     Pool,
     QemuImage,
     Status,
@@ -32,11 +29,15 @@ from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import (
     VolumeBusy,
     VolumeMissing,
 )
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.restore import copied
-from ansible_collections.cairn.hci.plugins.module_utils.store import opener
-from ansible_collections.cairn.hci.plugins.module_utils.store.interface import Connection, Outdated, Store
-from ansible_collections.cairn.hci.plugins.module_utils.transfer import xva
+from ansible_collections.cairn.hci.plugins.module_utils.engines.store import opener
+from ansible_collections.cairn.hci.plugins.module_utils.engines.store.interface import Connection, Outdated, Store
+from ansible_collections.cairn.hci.plugins.module_utils.programs.agent import settle, settlers
+from ansible_collections.cairn.hci.plugins.module_utils.programs.agent import vm as agent
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup import job
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.restic import to_point
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.settings import Settings
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.imports import xva
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.restore import copied
 
 from .world import NODE, Disk, World, volumes_in
 
@@ -539,8 +540,19 @@ SURROUNDINGS = {
     "inspect": Names(getsource=nothing),
     **dict.fromkeys(("run", "say"), nothing),
 }
-WHOLE_PACKAGES = ("operations", "snapshot", "transfer", "restore", "trash", "pacemaker", "backup", "agent.settle")
-SINGLE_FILES = ("command", "pools.names", "pools.creation", "libvirt.release", "libvirt.connection")
+WHOLE_PACKAGES = (
+    *(f"cluster.{name}" for name in ("operations", "pacemaker")),
+    *(f"verbs.{name}." for name in ("snapshot", "move_disk", "imports", "restore", "trash", "backup")),
+    *(f"verbs.{name}" for name in ("export", "identities")),
+    "programs.agent.settle",
+)
+SINGLE_FILES = (
+    "base.command",
+    "engines.pools.names",
+    "cluster.volumes.creation",
+    "engines.libvirt.release",
+    "engines.libvirt.connection",
+)
 
 
 def cib():

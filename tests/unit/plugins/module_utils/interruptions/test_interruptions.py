@@ -16,22 +16,29 @@ from functools import cache
 from random import Random
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.agent import settle, settlers
-from ansible_collections.cairn.hci.plugins.module_utils.backup.job import VmBackup
-from ansible_collections.cairn.hci.plugins.module_utils.health.work import work_problems
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt import arrival, registry
-from ansible_collections.cairn.hci.plugins.module_utils.operations import claims, identities, work
-from ansible_collections.cairn.hci.plugins.module_utils.operations.claiming import on_behalf_of
-from ansible_collections.cairn.hci.plugins.module_utils.operations.pairs import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import DEFINITION, HELD, RECORD, TRASHED, UNFINISHED
-from ansible_collections.cairn.hci.plugins.module_utils.pools.places import place_of
-from ansible_collections.cairn.hci.plugins.module_utils.pools.pool import PoolSilent, VolumeBusy
-from ansible_collections.cairn.hci.plugins.module_utils.pools.storage import Storage
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError, converge
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.find import VmFinder
-from ansible_collections.cairn.hci.plugins.module_utils.snapshot.records import list_snapshots
-from ansible_collections.cairn.hci.plugins.module_utils.transfer import definition
-from ansible_collections.cairn.hci.plugins.module_utils.transfer.arrival import ArrivingImages
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError, converge
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.work import work_problems
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations import claims, identities, work
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.claiming import on_behalf_of
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.conflicts import Operation
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.vms import registry
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt import arrival
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.names import (
+    DEFINITION,
+    HELD,
+    RECORD,
+    TRASHED,
+    UNFINISHED,
+)
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.places import place_of
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.pool import PoolSilent, VolumeBusy
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.storage import Storage
+from ansible_collections.cairn.hci.plugins.module_utils.programs.agent import settle, settlers
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.job import VmBackup
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.imports.arrival import ArrivingImages
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.move_disk import definition
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.snapshot.find import VmFinder
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.snapshot.records import list_snapshots
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
 from . import engines

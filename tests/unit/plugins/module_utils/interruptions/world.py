@@ -12,8 +12,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from xml.etree import ElementTree as ET
 
-from ansible_collections.cairn.hci.plugins.module_utils.pools.names import HELD, TRASHED, split
-from ansible_collections.cairn.hci.plugins.module_utils.pools.places import volume_of
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.names import HELD, TRASHED, split
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.places import volume_of
 
 NODE = "node1"
 

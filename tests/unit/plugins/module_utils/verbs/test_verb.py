@@ -13,12 +13,12 @@ import yaml
 from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 from ansible_collections.cairn.hci.plugins.action import vm_backup
-from ansible_collections.cairn.hci.plugins.module_utils import applying
-from ansible_collections.cairn.hci.plugins.module_utils.backup.request import state_of
-from ansible_collections.cairn.hci.plugins.module_utils.command_line import grammar, vms
-from ansible_collections.cairn.hci.plugins.module_utils.operations import stamps
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.base import applying
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations import stamps
+from ansible_collections.cairn.hci.plugins.module_utils.programs.command_line import grammar, vms
 from ansible_collections.cairn.hci.plugins.module_utils.verbs import nodes
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.request import state_of
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.backups import Following
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.table import VERBS
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.verb import REQUIRED, Answer, Context, Parameter, verb

@@ -11,8 +11,8 @@ import pytest
 import yaml
 from ansible_collections.cairn.hci.plugins.action import proposal as action
 from ansible_collections.cairn.hci.plugins.action import recovery
-from ansible_collections.cairn.hci.plugins.module_utils.node import pci_sysfs
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.engines.node import pci_sysfs
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap import inventory_folder, laptop, login, proposal
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.passthrough import Offer
 from ansible_collections.cairn.hci.plugins.plugin_utils.bootstrap.wiring import NewServer

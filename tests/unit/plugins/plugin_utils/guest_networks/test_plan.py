@@ -6,7 +6,7 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.ovn.port import port_name
+from ansible_collections.cairn.hci.plugins.module_utils.engines.ovn.port import port_name
 from ansible_collections.cairn.hci.plugins.plugin_utils.reports.plan_text import plan_lines
 
 

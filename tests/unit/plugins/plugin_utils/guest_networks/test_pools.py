@@ -7,7 +7,7 @@ from ipaddress import ip_address
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.options import derive_mac
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.leases import complete_addresses
 

@@ -6,7 +6,7 @@ import json
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.options import derive_mac
 
 
 def test_without_groups_there_is_nothing_to_do(world: Any) -> None:

@@ -6,8 +6,8 @@ import subprocess
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.action.trace import NEW, reaches
-from ansible_collections.cairn.hci.plugins.module_utils.ovn.network import IsolatedNetworks
-from ansible_collections.cairn.hci.plugins.module_utils.resource import converge
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import converge
+from ansible_collections.cairn.hci.plugins.module_utils.engines.ovn.network import IsolatedNetworks
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks.trace import Trace, follow
 
 WEB = "10.1.0.21"

@@ -5,9 +5,9 @@ from __future__ import annotations
 from xml.etree import ElementTree
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.health import pacemaker
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker import cli, report
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.cib_cluster import fence_device
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.health import pacemaker
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cli, report
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.cib_cluster import fence_device
 from ansible_collections.cairn.hci.plugins.plugin_utils.read import bmc_pins
 
 OLD, NEW = (":".join([digits] * 32) for digits in ("0A", "1B"))

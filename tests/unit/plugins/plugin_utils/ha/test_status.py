@@ -8,10 +8,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.health.pacemaker import ha_problems
-from ansible_collections.cairn.hci.plugins.module_utils.node.system import neighbours, watchdogs
-from ansible_collections.cairn.hci.plugins.module_utils.pacemaker.report import corosync, report
-from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.lock import stale_locks
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.pacemaker import ha_problems
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.report import corosync, report
+from ansible_collections.cairn.hci.plugins.module_utils.engines.node.system import neighbours, watchdogs
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.ceph.lock import stale_locks
 
 from ..conftest import write_files
 

@@ -7,11 +7,11 @@ from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.filter.ha import service_elements
-from ansible_collections.cairn.hci.plugins.module_utils.node.network import parse_link
-from ansible_collections.cairn.hci.plugins.module_utils.pools.ceph.report import CONNECTION
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.services.s3_user import S3User
-from ansible_collections.cairn.hci.plugins.module_utils.services.share import CephShare
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.services.s3_user import S3User
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.services.share import CephShare
+from ansible_collections.cairn.hci.plugins.module_utils.engines.node.network import parse_link
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.ceph.report import CONNECTION
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.services.checks import check
 from ansible_collections.cairn.hci.plugins.plugin_utils.services.clients import ONE_CLIENT

@@ -7,8 +7,8 @@ import tarfile
 import pytest
 import yaml
 from ansible.parsing.dataloader import DataLoader
-from ansible_collections.cairn.hci.plugins.module_utils.support.collect import Share
-from ansible_collections.cairn.hci.plugins.module_utils.support.masking import HIDDEN, Mask
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.support.collect import Share
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.support.masking import HIDDEN, Mask
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.specs import schema
 from ansible_collections.cairn.hci.plugins.plugin_utils.support.report import Report, masked
 from ansible_collections.cairn.hci.plugins.plugin_utils.support.variables import Variables

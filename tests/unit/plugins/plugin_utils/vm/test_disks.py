@@ -7,9 +7,9 @@ from dataclasses import replace
 
 import pytest
 import yaml
-from ansible_collections.cairn.hci.plugins.module_utils.health.vms import vm_problems
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac
-from ansible_collections.cairn.hci.plugins.module_utils.units import parse_size
+from ansible_collections.cairn.hci.plugins.module_utils.base.units import parse_size
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.vms import vm_problems
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.options import derive_mac
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.planning import preflight
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import steps

@@ -6,7 +6,7 @@ import random
 import re
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.foreign import (
     cd_images,
     host_variables,

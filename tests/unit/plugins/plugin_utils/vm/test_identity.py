@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.operations import work
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations import work
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import steps
 
 from ..conftest import GIB, domain

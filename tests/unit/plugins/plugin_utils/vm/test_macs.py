@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.libvirt.options import derive_mac, spare_mac
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.options import derive_mac, spare_mac
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.macs import spare_macs
 
 NICS = [(f"vm{number}", "lan") for number in range(10_000)]

@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import Machine
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.origin import Origin, origin
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.capacity.model import NodeSize
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.capacity.model import NodeSize
 from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.placement import VmNeeds, place
 from hypothesis import given
 from hypothesis import strategies as st

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils import library
-from ansible_collections.cairn.hci.plugins.module_utils.operations.custody import Move
-from ansible_collections.cairn.hci.plugins.module_utils.relocation.ticket import to_ticket
+from ansible_collections.cairn.hci.plugins.module_utils.base import library
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.custody import Move
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.move_to_cluster.ticket import to_ticket
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import steps
 
 from ..test_verbs import SILENT, every, expect, result, runs, table

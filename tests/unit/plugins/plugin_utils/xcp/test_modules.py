@@ -8,8 +8,8 @@ import tarfile
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.image.xapi import Refused
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.engines.image.xapi import Refused
 from ansible_collections.cairn.hci.plugins.plugin_utils.xcp import client, image, passthrough, trust, vms
 
 from tests.unit.programs import ROOT

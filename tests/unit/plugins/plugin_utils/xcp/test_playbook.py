@@ -9,7 +9,7 @@ from types import SimpleNamespace
 import pytest
 import yaml
 from ansible_collections.cairn.hci.plugins.action import xcp_proposal
-from ansible_collections.cairn.hci.plugins.module_utils.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.plugin_utils.xcp import trust
 
 from tests.unit.programs import ansible

@@ -1,0 +1,71 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Suggests the nodes of new VMs to Pacemaker, which knows nothing of load, and says why.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping, Set
+from dataclasses import replace
+from types import MappingProxyType
+from xml.etree.ElementTree import Element
+
+from ...engines.libvirt.load import NodeLoad
+from ..balance.placement import ChosenNode, choose_nodes
+from ..capacity.model import NOWHERE
+from . import balance, moves
+from .capacity import Capacity, preferences
+from .cib import Wanted, ident
+
+# The score of a suggestion. It only decides among nodes that are equal by all rules, and never moves a running VM.
+HINT = 10
+
+
+def hints(chosen: Mapping[str, ChosenNode]) -> Wanted:
+    """Return the constraints that suggest these nodes."""
+    return [("constraints", moves.pull(ident("place", name), name, one.node, HINT)) for name, one in chosen.items()]
+
+
+def place_new(
+    cib: Element,
+    shown: Element,
+    loads: Mapping[str, NodeLoad],
+    names: Set[str],
+    first: Mapping[str, str] = MappingProxyType({}),
+) -> dict[str, ChosenNode]:
+    """Return the nodes of new VMs, which `cib` already has. `loads` has the nodes that can take VMs.
+
+    A VM with a pair starts on the `first` node of that, for which the room after a failure was planned.
+    """
+    at = {name: node for name, node in balance.where_running(shown).items() if node in loads}
+    capacity, everyone = Capacity(cib), at | dict.fromkeys(names, NOWHERE)
+    groups = capacity.groups(everyone, {**loads, NOWHERE: NodeLoad(0, {})})
+    running = [group for group in groups if group.node != NOWHERE]
+    # A new VM is expected to be as busy as the others.
+    busy = sum(group.load for group in running) / max(sum(group.vcpus for group in running), 1)
+    joined = ([vm.names[0] for vm in own] for own in capacity.together(everyone))
+    joins = {name: {at[one] for one in own if one in at} for own in joined for name in own}
+    scores, new = preferences(cib), {}
+    for group in groups:
+        if group.node == NOWHERE:
+            among = frozenset(filter(group.runs_on, joins[group.names[0]] or loads))
+            among = among.intersection(first[name] for name in group.names if name in first) or among
+            preferred = sum((Counter(scores[name]) for name in group.names), Counter[str]())
+            new[replace(group, load=busy * group.vcpus, among=among)] = preferred
+    found = choose_nodes(capacity.measured(at, loads), running, new)
+    chosen = {name: one for group, one in found.items() for name in group.names}
+    # In a full cluster, an even spread may leave no gap for the last VMs.
+    return chosen if len(found) == len(new) else {}
+
+
+def explain_placement(name: str, node: str, chosen: ChosenNode | None) -> str:
+    """Say why a new VM runs where it does."""
+    if chosen is None:
+        return f"{name} starts on {node}, which Pacemaker chose, because the planner could not keep all rules."
+    if chosen.node != node:
+        return f"{name} starts on {node}, because Pacemaker overruled the planner's {chosen.node}; see 'crm_mon -1'."
+    return f"{name} starts on {node}, {chosen.why}."

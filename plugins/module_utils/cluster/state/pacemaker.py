@@ -1,0 +1,60 @@
+# Copyright (c) 2026 The cairn.hci authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The state of Pacemaker.
+
+Private to the collection.
+"""
+
+from __future__ import annotations
+
+from ...base.command import wait
+from ...base.resource import Object
+from ..pacemaker import cli, moves, sleep, underway
+from ..pacemaker.cib import BMC, fence_levels, resource_id
+from .store import reader
+
+
+def state() -> Object:
+    """Return what Pacemaker reports now."""
+    cib, shown = cli.query(), cli.monitor()
+    moving, held = underway.at_present(cib, shown), moves.held_by_hand(cib)
+    return moving | {
+        "quorum": cli.is_ready(cib),
+        "busy": bool(moving["migrations"]) or not cli.is_idle(shown),
+        "nodes": cli.nodes(shown),
+        "sleepers": {name: one._asdict() for name, one in sleep.sleepers(cib).items()},
+        "halted": sleep.halted(cib),
+        "maintenance": cli.in_maintenance(shown),
+        "notes": [f"{vm}: {why}." for vm, why in held.items()],
+        "held": held,
+        "resources": cli.resources(shown),
+        "failures": cli.latest_failures(shown),
+        "last_fenced": cli.last_fenced(shown),
+        "fence_levels": fence_levels(cib),
+    }
+
+
+def is_at_rest(found: Object) -> bool:
+    """Whether Pacemaker has a quorum and nothing to do. It needs up to a minute to notice that a BMC is back."""
+    bmcs = {f"{BMC}{name}" for name, node in found["nodes"].items() if node["online"]}
+    dead = {name for name, one in found["resources"].items() if one["role"] != "Started"} & found["failures"].keys()
+    return bool(found["quorum"]) and not found["busy"] and bmcs.isdisjoint(dead)
+
+
+def describe_cluster(params: Object) -> Object:
+    """Wait until Pacemaker is idle, and return its state with stale locks."""
+    found: Object = {}
+
+    def at_rest() -> bool:
+        found.update(state())
+        return is_at_rest(found)
+
+    wait(at_rest, params["wait"])
+    locks = []
+    if params["disks"]:
+        running = {name: one["nodes"] for name, one in found["resources"].items()}
+        nodes = {vm: next(iter(running.get(resource_id(vm), [])), "") for vm in params["disks"].values()}
+        where = {vm: params["addresses"].get(node) for vm, node in nodes.items()}
+        locks = reader().stale_locks(params, where)
+    return found | {"stale_locks": locks}
