@@ -371,10 +371,6 @@ bench: $(patsubst benchmarks/%.py,bench-%,$(filter-out benchmarks/_% $(APART:%=b
 bench-failover: export INVENTORY = $(CURDIR)/build/lab-faults/hosts
 bench-failover: ## measure three kinds of failover, also with the defaults of Pacemaker and Ceph, on separate labs; RUNS=20, MINUTES=35
 
-bench-power-loss: export INVENTORY = $(CURDIR)/build/lab-faults/hosts
-bench-power-loss: venv ## measure only the fastest fault of bench-failover; takes 45 minutes
-	$(RECORDED) $(LIMITED) python benchmarks/failover.py --faults killed leader
-
 bench-balance: /usr/bin/hbal ## compare the planner of balance.yml with Ganeti's hbal and hcheck; needs no lab
 
 /usr/bin/hbal:

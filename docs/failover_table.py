@@ -47,6 +47,5 @@ def section(figures: dict[str, Figure]) -> str:
 
 
 def page() -> str:
-    """Return the README, with the figures of the record if there is one."""
-    text = README.read_text(encoding="utf-8")
-    return SECTION.sub(lambda _old: section(figures_of(results.read(RECORD))), text) if RECORD.exists() else text
+    """Return the README, with the figures of the record."""
+    return SECTION.sub(lambda _old: section(figures_of(results.read(RECORD))), README.read_text(encoding="utf-8"))

@@ -40,35 +40,20 @@ class Headline(NamedTuple):
 
 
 HEADLINES = (
-    Headline("Failover after a loss of power, one run", "test-outages", "VMs run elsewhere after `killed`"),
-    Headline("Failover after a node falls silent, one run", "test-outages", "VMs run elsewhere after `cut`"),
-    Headline(
-        "Failover after a loss of power, 95th percentile",
-        "bench-power-loss",
-        "failover after a loss of power, 95th percentile",
-        "6.5 s",
-    ),
-    Headline(
-        "The same with the defaults of Pacemaker and Ceph",
-        "bench-power-loss",
-        "failover after a loss of power, 95th percentile, with the defaults",
-    ),
-    Headline(
-        "Disks of other VMs wait meanwhile, 95th percentile",
-        "bench-power-loss",
-        "stall of the disks of VMs on other nodes, 95th percentile",
-        "5 s",
-    ),
-    Headline(
-        "The same with the defaults",
-        "bench-power-loss",
-        "stall of the disks of VMs on other nodes, 95th percentile, with the defaults",
-    ),
-    Headline(
-        "Failover after a node falls silent, 95th percentile",
-        "bench-failover",
-        "failover after a node falls silent, 95th percentile",
-        "15 s",
+    *(
+        Headline(
+            f"Failover after a node {fault}, 95th percentile",
+            "bench-failover",
+            f"failover after a node {fault}, 95th percentile",
+            target,
+        )
+        for fault, target in (
+            ("goes off and its BMC says so", "6.5 s"),
+            ("and its BMC lose power", "12.5 s"),
+            ("falls silent", "12.5 s"),
+            ("and its BMC lose power, with slow BMCs", "12.5 s"),
+            ("falls silent, with slow BMCs", "12.5 s"),
+        )
     ),
     Headline("Disks wait while an OSD is frozen", "test-partial", "disks wait in `frozen_osd`"),
     Headline("NFS waits after a loss of power, at most", "bench-nfs", "longest wait after a loss of power"),

@@ -202,8 +202,7 @@ def test_a_suite_that_has_passed_has_its_headline_figure(headline):
 def test_the_readme_repeats_recorded_figures():
     section = (ROOT / "README.md").read_text().partition("## When a server fails\n")[2].partition("\n## ")[0]
     repeated = set(re.findall(r"([\d.]+ s) \(\d+ runs?\)", section))
-    files = (results.KEPT / f"{suite}.json" for suite in ("bench-failover", "bench-power-loss", "test-outages"))
-    figures = [one for path in files if path.exists() for one in results.read(path)["figures"]]
+    figures = results.read(results.KEPT / "bench-failover.json")["figures"]
     assert repeated
     assert repeated <= set(map(results_page.shown, figures))
 
