@@ -16,7 +16,7 @@
     - name: Delete the image
       cairn.hci.step:
         run_verb:
-          verb: trash:delete_from_trash
+          verb: volumes:delete_from_trash
           answers:
             image: "{{ image | default('') }}"
             pool: "{{ pool | default('') }}"

@@ -16,7 +16,7 @@
     - name: Move the image to the trash
       cairn.hci.step:
         run_verb:
-          verb: trash:move_to_trash
+          verb: volumes:move_to_trash
           answers:
             image: "{{ image | default('') }}"
             pool: "{{ pool | default('') }}"

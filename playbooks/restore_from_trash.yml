@@ -16,7 +16,7 @@
     - name: Restore the image
       cairn.hci.step:
         run_verb:
-          verb: trash:restore_from_trash
+          verb: volumes:restore_from_trash
           answers:
             image: "{{ image | default('') }}"
             pool: "{{ pool | default('') }}"
