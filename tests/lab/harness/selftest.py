@@ -20,7 +20,7 @@ rados -p vms listxattr cairn.locks | grep -v '^lock.selftest$'
 cibadmin --query --scope configuration
 cairn-backup forget
 test -e {ETCD} && {PYTHON} <<'END'
-from ansible_collections.cairn.hci.plugins.module_utils import etcd
+from ansible_collections.cairn.hci.plugins.module_utils.engines import etcd
 print(*etcd.Client(60).read(etcd.get("/", prefix=True)), sep="\\n")
 END
 """

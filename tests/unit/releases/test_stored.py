@@ -47,7 +47,7 @@ inventory_folder.create_folder(folder, "nodes:", {{"192.0.2.11": ["{HOST_KEY}"]}
 print(laptop.passphrase_file(folder).read_text())
 """
 WRITE_MIRROR = """
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.sites.record import record_text
+from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import record_text
 print(record_text("web.1", "east", 3, ["web.1.disk0", "web.1.data"]))
 """
 

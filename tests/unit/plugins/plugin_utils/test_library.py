@@ -6,14 +6,13 @@ import datetime
 import shutil
 import subprocess
 import sys
-from pathlib import Path
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.base import calls as on_node_calls
 from ansible_collections.cairn.hci.plugins.module_utils.base import library as on_node
-from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
+from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library, programs
 
-CODE = Path(on_node.__file__).parent
+CODE = on_node.FOLDER
 
 
 @pytest.fixture
@@ -112,6 +111,6 @@ def test_the_code_of_each_entry_is_in_the_library_and_needs_no_ansible():
     assert {"vm", "vm_steps"} <= set(names)
     targets = {library.entry_of(name).target.__module__ for name in names}
     assert [target for target in targets if ".module_utils." not in target] == []
-    targets.add(f"{on_node.__package__}.image.download")
+    targets.add(f"{programs.PACKAGE}.engines.image.download")
     program = f"import sys; sys.modules['ansible'] = None; import {', '.join(targets)}"
     subprocess.run([sys.executable, "-c", program], cwd=CODE.parents[4], check=True)
