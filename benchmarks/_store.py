@@ -1,4 +1,4 @@
-"""A store for restic on loopback that counts its requests and can delay them, and the code to compare with."""
+"""A store for restic on loopback that counts its requests and can delay them, and the programs that use it."""
 
 from __future__ import annotations
 
@@ -18,7 +18,6 @@ from typing import Any
 
 from _bench import ROOT
 
-from tests.unit.last_release import RELEASES, chosen_release
 from tests.unit.plugins.module_utils.verbs.backup.nights import new_repository
 
 
@@ -117,18 +116,11 @@ class Store(ThreadingHTTPServer):
             super().handle_error(request, client_address)
 
 
-def versions(folder: Path) -> dict[str, Path]:
-    """Return the code of 1.0.0, against which the targets are set, or of RELEASE, and then this one."""
-    release = chosen_release() if os.environ.get("RELEASE") else next(one for one in RELEASES if one.name == "1.0.0")
-    (folder / "release").mkdir()
-    return {release.name: release.unpack(folder / "release"), "now": ROOT}
-
-
 @contextmanager
-def program(name: str, code: Path, *words: object) -> Iterator[subprocess.Popen[str]]:
-    """Run a program of the folder files with the collection in `code`. It ends with its input."""
+def program(name: str, *words: object) -> Iterator[subprocess.Popen[str]]:
+    """Run a program of the folder files. It ends with its input."""
     command = [sys.executable, str(ROOT / "benchmarks/files" / name), *map(str, words)]
-    environment = os.environ | {"PYTHONPATH": f"{code / 'collections'}:{ROOT}"}
+    environment = os.environ | {"PYTHONPATH": f"{ROOT / 'collections'}:{ROOT}"}
     with subprocess.Popen(
         command, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
     ) as process:

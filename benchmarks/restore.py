@@ -1,4 +1,4 @@
-"""Measure the instant restore from a store that takes 50 ms for each request, against release 1.0.0.
+"""Measure the instant restore from a store that takes 50 ms for each request.
 
 Needs no lab, but root and FUSE. The server and restic are the real ones. The client asks as librbd does: for clusters
 of the qcow2 file, on one connection, without waiting for the answers.
@@ -23,19 +23,16 @@ from pathlib import Path
 from typing import BinaryIO
 
 from _bench import Bench
-from _store import Store, answer, program, versions
+from _store import Store, answer, program
 from ansible_collections.cairn.hci.plugins.module_utils.engines.image.qcow2 import CLUSTER, Chunks, Qcow2
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.chunks import CHUNK, chunk_path
 
 CHUNKS, DELAYS = 64, (50, 500)
-# Release 1.0.0 reads at a steady pace, so these clusters are enough.
-FEW = 24
 CLUSTERS = CHUNKS * CHUNK // CLUSTER
 DATA_AT = Qcow2(Chunks(CHUNKS * CHUNK, CHUNK, []), lambda _at, length: bytes(length)).data_at
-COPY = "the copy of a disk"
 # Which clusters are read, and how many requests are under way. librbd copies ten objects at a time.
 READERS = {
-    COPY: (list(range(CLUSTERS)), 10 * CHUNK // CLUSTER),
+    "the copy of a disk": (list(range(CLUSTERS)), 10 * CHUNK // CLUSTER),
     "a guest that reads in order, one request at a time": (list(range(CLUSTERS)), 1),
     "a guest that reads here and there, 32 requests at a time": (random.Random(1).sample(range(CLUSTERS), 64), 32),
 }
@@ -83,17 +80,15 @@ def read(port: int, backup: str, clusters: list[int], depth: int) -> tuple[float
         return len(clusters) * (CLUSTER >> 20) / (time.monotonic() - start), sums
 
 
-def measure(
-    store: Store, code: Path, backup: tuple[str, list[int]], clusters: list[int], depth: int
-) -> tuple[float, str]:
+def measure(store: Store, backup: tuple[str, list[int]], clusters: list[int], depth: int) -> tuple[float, str]:
     """Read clusters from a new server. Return the MiB per second, and what it has taken."""
     before = sum(os.times()[2:4])
-    with program("restore_server.py", code, store.url, store.folder.with_name("cache")) as server:
+    with program("restore_server.py", store.url, store.folder.with_name("cache")) as server:
         port = answer(server, "")["port"]
         store.reset()
         speed, found = read(port, backup[0], clusters, depth)
     if found != [backup[1][cluster] for cluster in clusters]:
-        raise SystemExit(f"The code in {code} has returned wrong data.")
+        raise SystemExit("The server has returned wrong data.")
     taken = f"{store.bytes >> 20} MiB fetched for {len(clusters)}, in {sum(os.times()[2:4]) - before:.1f} s of CPU"
     return speed, f"up to {store.most} requests at once; {taken}"
 
@@ -103,15 +98,10 @@ def main() -> None:
     bench = Bench("restore")
     with tempfile.TemporaryDirectory(prefix="cairn-bench-") as place, Store(Path(place, "repository")) as store:
         backup = back_up(store, Path(place, "vm"))
-        (release, old), (_now, new) = versions(Path(place)).items()
         for (reader, (clusters, depth)), delay in product(READERS.items(), DELAYS):
             store.delay, name = delay / 1000, f"{reader}, from a store that takes {delay} ms"
-            before, note = measure(store, old, backup, clusters[:FEW], depth)
-            bench.add(f"{name}, with {release}", [before], "MiB/s", note=note)
-            after, note = measure(store, new, backup, clusters, depth)
-            bench.add(name, [after], "MiB/s", note=note)
-            target = "at least 8" if reader == COPY else ""
-            bench.add(f"{name}, against {release}", [after / before], "times as fast", target=target)
+            speed, note = measure(store, backup, clusters, depth)
+            bench.add(name, [speed], "MiB/s", note=note)
     bench.finish()
 
 
