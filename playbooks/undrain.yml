@@ -25,7 +25,7 @@
   tasks:
     - name: Move the VMs back
       ansible.builtin.import_tasks: node/refill.yml
-      vars: {_refill_seconds: "{{ undrain_timeout | default(3600) }}"}
+      vars: {_refill_seconds: "{{ undrain_timeout | default(3600) | int(3600) }}"}
 
     - name: Wait until the OSDs of the node are up
       ansible.builtin.import_tasks: store/part.yml

@@ -17,6 +17,6 @@
   cairn.hci.settle:
     before: "{{ drain_look.settled }}"
     live: "{{ _drain_live | default(omit) }}"
-    timeout: "{{ _drain_seconds | default(drain_timeout | default(3600)) | int(3600) or 1 }}"
+    timeout: "{{ _drain_seconds | default(drain_timeout | default(3600) | int(3600)) or 1 }}"
     nodes: "{{ drain_names }}"
     empty: "{{ drain_names }}"

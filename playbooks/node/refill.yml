@@ -16,4 +16,4 @@
     before: "{{ undrain_look.settled }}"
     live: "{{ _refill_live | default(omit) }}"
     nodes: "{{ undrain_names }}"
-    timeout: "{{ _refill_seconds | int(3600) or 1 }}"
+    timeout: "{{ _refill_seconds or 1 }}"

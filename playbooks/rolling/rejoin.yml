@@ -26,7 +26,7 @@
 
 - name: Move the VMs back
   ansible.builtin.import_tasks: ../node/refill.yml
-  vars: {undrain_names: ["{{ inventory_hostname }}"], _refill_seconds: "{{ rolling_timeout | default(3600) }}", _refill_live: true}
+  vars: {undrain_names: ["{{ inventory_hostname }}"], _refill_seconds: "{{ rolling_timeout | default(3600) | int(3600) }}", _refill_live: true}
   delegate_to: "{{ speaker }}"
 
 - name: Let the store stop waiting for the node
