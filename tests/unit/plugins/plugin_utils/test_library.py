@@ -18,10 +18,10 @@ CODE = on_node.FOLDER
 @pytest.fixture
 def installed(tmp_path, monkeypatch):
     monkeypatch.setattr(on_node, "VERSIONS", tmp_path / "library")
-    folder = on_node.VERSIONS / on_node.digest() / on_node.INSIDE
+    folder = on_node.VERSIONS / on_node.digest() / on_node.INSIDE / "base"
     folder.mkdir(parents=True)
     for name in ("basics", "calls", "command", "config_file", "problem", "resource"):
-        shutil.copy(CODE / f"{name}.py", folder)
+        shutil.copy(CODE / f"base/{name}.py", folder)
     return folder
 
 
