@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import json
 
-from ansible_collections.cairn.hci.plugins.module_utils.operations import custody
-from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored import table as mirrored
-from ansible_collections.cairn.hci.plugins.module_utils.pools.mirrored.rules import Record
-from ansible_collections.cairn.hci.plugins.module_utils.pools.stored import table as stored
-from ansible_collections.cairn.hci.plugins.module_utils.relocation.ticket import to_ticket
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations import custody
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.drbd import table as mirrored
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.drbd.rules import Record
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.stored import table as stored
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.move_to_cluster.ticket import to_ticket
 
 from tests.unit.store import MemoryStore
 

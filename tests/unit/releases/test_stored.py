@@ -46,6 +46,13 @@ folder = Path(sys.argv[1])
 inventory_folder.create_folder(folder, "nodes:", {{"192.0.2.11": ["{HOST_KEY}"]}})
 print(laptop.passphrase_file(folder).read_text())
 """
+# Where the releases 1.x have what store_tables.py imports.
+PACKAGES_OF_1 = {
+    "cluster.operations": "operations",
+    "engines.pools.drbd": "pools.mirrored",
+    "engines.pools": "pools",
+    "verbs.move_to_cluster": "relocation",
+}
 WRITE_MIRROR = """
 from ansible_collections.cairn.hci.plugins.module_utils.mirror.record import record_text
 print(record_text("web.1", "east", 3, ["web.1.disk0", "web.1.data"]))
@@ -92,7 +99,10 @@ def test_a_mirror_record_names_its_owner(release: Release, unpacked: Unpacked) -
 
 def store_of(release: Release, unpacked: Unpacked) -> tuple[MemoryStore, str]:
     """Return a store with the records that a release writes, and the ticket of its move."""
-    written = json.loads(python_in(unpacked(release), "-c", Path(store_tables.__file__).read_text()))
+    program = Path(store_tables.__file__).read_text()
+    for today, then in PACKAGES_OF_1.items():
+        program = program.replace(f"module_utils.{today}", f"module_utils.{then}")
+    written = json.loads(python_in(unpacked(release), "-c", program))
     store = MemoryStore()
     for table, texts in written["tables"].items():
         store.put(table, texts)
