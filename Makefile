@@ -177,10 +177,10 @@ build/certbot/.stamp: | venv $(TOOLS)
 	VIRTUAL_ENV=$(CURDIR)/$(@D) uv pip install -q {acme,certbot,certbot-dns-rfc2136}==4.0.0 cryptography==43.0.0 josepy==2.0.0 pyopenssl==25.0.0
 	touch $@
 
-# Three of these tests are long, and only "loadgroup" gives each a process of its own.
+# Three of these tests are long, and only "loadgroup" gives each a process of its own. On a slow machine, each takes ten minutes.
 FORMS := $(patsubst %,tests/console/test_%.py,forms apply plain_forms)
 forms: venv $(CONSOLE)/.stamp ## test all forms of the console in a browser, with hasty clicks and a bad network
-	$(PYTEST) --numprocesses=3 --dist=loadgroup $(FORMS)
+	$(PYTEST) -o faulthandler_timeout=1800 --numprocesses=3 --dist=loadgroup $(FORMS)
 
 console: venv $(CONSOLE)/.stamp ## test the rest of the console in a browser, with a simulated cluster
 	$(PYTEST) $(FORMS:%=--ignore=%) tests/console
