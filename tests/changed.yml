@@ -541,6 +541,6 @@ first:
       - plugins/{action,callback,filter,inventory,lookup,modules}
       - plugins/plugin_utils/{actions,capacity,cluster,common,ha,internals,planning,read,reports,runs,storage,support,verbs,vm}
       - plugins/module_utils/{base,cluster/{ha,health,pacemaker,state,vms},engines/{ceph,libvirt,node,store},programs/{agent,steps}}
-      - plugins/module_utils/{*/__init__.py,cluster/volumes,verbs/{*.py,support}}
+      - plugins/module_utils/{__init__.py,*/__init__.py,cluster/volumes,verbs/{*.py,support}}
       - tests/integration
   - {what: what every test on a lab uses, run: [test-wide], paths: [lab, "tests/lab/{conftest.py,harness}"]}

@@ -68,7 +68,7 @@ def check_disk_names(vm: Machine, inventory: Inventory) -> Iterator[str]:
         )
     elif old := [name for name, line in zip(names, written, strict=True) if name in detached and not line.get("name")]:
         fresh = (name for number in count() if (name := f"disk{number}") not in {*taken, *names})
-        choices = [[next(fresh) if name in old else name for name in names], names]
+        choices = [[next(fresh, name) if name in old else name for name in names], names]
         yield mistake(
             "vm_disks",
             f"vm_disks: a line without a name would get the detached disk {', '.join(old)}, with its data; write the "

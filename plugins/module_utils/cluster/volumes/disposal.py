@@ -9,7 +9,7 @@ Private to the collection. Programs on the nodes use it without Ansible.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from contextlib import contextmanager, nullcontext
+from contextlib import ExitStack, contextmanager
 from typing import NamedTuple
 
 from ...engines.pools.names import split
@@ -34,7 +34,9 @@ def disposing(ways: Iterable[tuple[str, Way]]) -> Iterator[None]:
     for vm, way in ways:
         own.setdefault(vm, []).append(way)
     notes = [work.Note(vm, work.Job.TRASH, work.Hold.OPERATIONS, {"ways": there}) for vm, there in own.items()]
-    with open_store() if notes else nullcontext() as store, work.doing(store, notes) if store else nullcontext():
+    with ExitStack() as stack:
+        if notes and (store := stack.enter_context(open_store())):
+            stack.enter_context(work.doing(store, notes))
         yield
 
 

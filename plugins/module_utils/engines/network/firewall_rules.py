@@ -13,10 +13,11 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Collection, Iterable, Iterator
+from typing import TypeAlias
 
 from ...base.resource import Object
 
-Network = ipaddress.IPv4Network | ipaddress.IPv6Network
+Network: TypeAlias = "ipaddress.IPv4Network | ipaddress.IPv6Network"
 # Deleting a table that doesn't exist would fail, so create it first.
 REMOVAL = "".join(
     f"table {kind} cairn_firewall {{}}\ndelete table {kind} cairn_firewall\n" for kind in ("inet", "bridge")

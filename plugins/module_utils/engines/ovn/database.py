@@ -99,9 +99,9 @@ def is_connected(remote: str, database: str) -> bool:
 class Northbound:
     """A connection to the database. Columns that refer to other rows have the marks of those."""
 
-    def __init__(self, tables: Mapping[str, str] = TABLES, seconds: float = PATIENCE) -> None:
+    def __init__(self, tables: Mapping[str, str] | None = None, seconds: float = PATIENCE) -> None:
         """Connect to the leader, and read these columns of these tables. `seconds` limits each wait for it."""
-        self.tables, self.seconds = tables, seconds
+        self.tables, self.seconds = tables or TABLES, seconds
         self.databases, files = read_environment()
         remotes = self.databases[NORTHBOUND]
         self.library, stream = library("db.idl"), library("stream").Stream
@@ -111,7 +111,7 @@ class Northbound:
             stream.ssl_set_ca_cert_file(files["-C"])
         text = read_schema(remotes)
         schema = self.library.SchemaHelper(schema_json=text)
-        for table, columns in tables.items():
+        for table, columns in self.tables.items():
             # An older version of OVN lacks some.
             there = [one for one in columns.split() if one in text["tables"][table]["columns"]]
             schema.register_columns(table, ["external_ids", *there])

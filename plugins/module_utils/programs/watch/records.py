@@ -17,7 +17,7 @@ TABLES = {"registry": "cairn.vms", "backups": "cairn.backups", "mirrors": "cairn
 class Records:
     """Reads a table only when its revision has changed. It outlasts connections, and so notices what went meanwhile."""
 
-    def __init__(self, watcher: Watcher, kinds: Iterable[str] = TABLES) -> None:
+    def __init__(self, watcher: Watcher, kinds: Iterable[str] = tuple(TABLES)) -> None:
         self.watcher, self.kinds = watcher, tuple(kinds)
         # Both by home and kind.
         self.revisions: dict[tuple[str, str], int] = {}

@@ -119,7 +119,8 @@ def attempt(stillness: Stillness, images: dict[str, Volume], name: str, record: 
     first.set_note(DEFINITION + name, stillness.vm.text)
     first.set_note(RECORD + name, json.dumps(versioned("snapshot", record)))
     # The VM goes on first. Then the threads end: a late snapshot would stay, or find its image closed.
-    with ThreadPoolExecutor(len(images)) as threads, stillness:
+    threads = ThreadPoolExecutor(len(images))
+    with threads, stillness:
         at = utc_time()
         snap_all(images, name, threads)
     return record | {"at": at, "clean": stillness.clean, "why": stillness.why, "taken": True}
