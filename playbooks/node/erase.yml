@@ -140,13 +140,11 @@
     enabled: false
   when: ansible_facts.cairn_node.services['cairn-settle.timer'].running
 
-- name: Stop cairn-guard, which would keep asking an external Ceph, or the others' etcd
+- name: Stop cairn-guard, which would keep asking the store
   ansible.builtin.systemd_service:
     name: cairn-guard.service
     state: stopped
-  when:
-    - not ansible_facts.cairn_node.has_ceph or ansible_facts.cairn_node.ceph.external is not none
-    - ansible_facts.cairn_node.services['cairn-guard.service'].running
+  when: ansible_facts.cairn_node.services['cairn-guard.service'].running
 
 - name: Erase the storage with all its data
   cairn.hci.step:
@@ -167,13 +165,6 @@
     state: stopped
     enabled: false
   when: ansible_facts.cairn_node.services['cairn-tpm.service'].enabled
-
-- name: Remove the images, and the copies of seeds and UEFI variables
-  ansible.builtin.file:
-    path: "{{ item }}"
-    state: absent
-  loop: [/var/lib/cairn/images, /var/lib/cairn/pools/vms]
-  when: not ansible_facts.cairn_node.has_ceph
 
 - name: Erase etcd with all its records
   ansible.builtin.include_role:

@@ -1,7 +1,6 @@
 ---
 # Waits until what this node stores outside Ceph is on the others, too: the records in etcd, and the volumes of mirrored pools.
 - name: Wait for etcd and for the second copies
-  when: not ansible_facts.cairn_node.has_ceph or storage_pools | default(none) is mapping
   vars:
     rolling_seconds: "{{ rolling_timeout | default(3600) | int(3600) }}"
     rolling_quiet: "{{ [rolling_seconds | int, 30] | min }}"

@@ -4,7 +4,7 @@
   ansible.builtin.debug:
     msg: >-
       {{ inventory_hostname }} has the last
-      {{ ansible_facts.cairn_node.ceph.external | ternary('Pacemaker 2', ansible_facts.cairn_node.has_ceph | ternary('monitor of Ceph 16', 'etcd 3.4')) }}.
+      {{ 'monitor of Ceph 16' if ansible_facts.cairn_node.ceph.mon_store else 'etcd 3.4' if ansible_facts.cairn_node.etcd.member else 'Pacemaker 2' }}.
       Once it is upgraded, no node can go back to Debian 12.
   when: inventory_hostname == _upgrade.last
 

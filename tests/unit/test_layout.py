@@ -77,22 +77,19 @@ MAY_USE_CEPH = (
 
 # The files that may ask whether the cluster has Ceph. All others ask what they have chosen for what they need.
 MAY_ASK_FOR_CEPH = {
-    # They find it out, or report it.
-    *(f"plugins/module_utils/{name}.py" for name in ("engines/store/opener", "cluster/state/node")),
-    *("plugins/modules/node_info.py", "plugins/plugin_utils/cluster/inventory.py"),
-    "plugins/plugin_utils/bootstrap/inventory_folder.py",
+    # They find it out, or document the fact.
+    *("plugins/module_utils/engines/store/opener.py", "plugins/plugin_utils/cluster/inventory.py"),
+    "plugins/modules/node_info.py",
     # They choose the code, the settings or the tasks of a store.
     *(f"plugins/module_utils/{name}.py" for name in ("cluster/state/store", "engines/pools/storage")),
-    *(f"plugins/module_utils/programs/{name}.py" for name in ("selftest/store", "watch/watcher", "watch/etcd")),
+    *(f"plugins/module_utils/programs/{name}.py" for name in ("selftest/store", "watch/watcher")),
     *(f"plugins/plugin_utils/{name}.py" for name in ("cluster/etcd", "planning/plan")),
     *("playbooks/store/part.yml", "roles/ha/vars/main.yml"),
-    # They measure Ceph, or name it in a sentence.
+    # They measure Ceph, or ask for its release.
     *(f"plugins/module_utils/verbs/{name}.py" for name in ("benchmark/run", "usage/report")),
-    "plugins/module_utils/programs/selftest/failover.py",
-    "plugins/plugin_utils/planning/room.py",
-    *(f"playbooks/{name}.yml" for name in ("benchmark", "rolling/ask_updates", "rolling/upgrade")),
-    # They do more without Ceph, because each node then has volumes of its own.
-    *(f"playbooks/{name}.yml" for name in ("trash", "vm/import", "node/erase", "rolling/await_storage")),
+    *(f"playbooks/{name}.yml" for name in ("benchmark", "rolling/ask_updates")),
+    # Without Ceph, the default pool may be one that only some nodes reach.
+    "playbooks/vm/import.yml",
 }
 
 # The files that may import pacemaker/. All others ask ha/ where a VM runs, and to start, stop or move it.

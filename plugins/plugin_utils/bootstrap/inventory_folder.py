@@ -22,6 +22,7 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 from ...module_utils.base.command import CommandFailed, run
 from ...module_utils.base.formats import versioned
 from ...module_utils.base.resource import Object, ResourceError
+from ..cluster.store import store_kind
 from ..common.archive import RECOVERY
 from . import laptop
 from .dialog import UNCHANGED, prompt
@@ -94,10 +95,10 @@ def compose(
         else:
             yield from [f"    {flow(name)}:", *(f"      {key}: {flow(value)}" for key, value in own.items())]
 
-    has_ceph = any("ceph_osd_devices" in variables for variables in nodes.values())
-    comments = SHARED if has_ceph else SHARED | WITHOUT_CEPH
+    store = store_kind([variables.get for variables in nodes.values()])
+    storage, comments = {"Ceph": ("Ceph", SHARED), "etcd": ("The mirrored pool", SHARED | WITHOUT_CEPH)}[store.name]
     text = TEMPLATE.format(
-        storage="Ceph" if has_ceph else "The mirrored pool",
+        storage=storage,
         children="\n  children: {storage_vms: }" if storage_vms else "",
         hosts="\n".join(line for name, variables in nodes.items() for line in lines(name, variables)),
         shared="\n".join(f"    # {comments[name]}\n    {name}: {flow(value)}" for name, value in shared.items()),

@@ -186,7 +186,7 @@ class Room:
 
     def shortage(self, reason: str, reserve: int) -> str:
         """The sentence about VMs that fit only into the least reserves."""
-        systems = "systems, Ceph" if self.inventory.has_ceph else "systems"
+        systems = "systems, Ceph" if "osd" in self.inventory.store.daemons else "systems"
         return (
             f"The VMs leave the nodes less memory than their {systems} and huge pages need (up to {human(reserve)} "
             f"and the pages, see {PAGE}), so a full node may swap or kill a VM. With that reserve: {reason}"

@@ -1,5 +1,11 @@
 ---
 # Removes all that a node has of its store. If the cluster goes on without it, remove its member first.
+- name: Remove the images, and the copies of seeds and UEFI variables
+  ansible.builtin.file:
+    path: "{{ item }}"
+    state: absent
+  loop: [/var/lib/cairn/images, /var/lib/cairn/pools/vms]
+
 - name: Stop etcd
   ansible.builtin.systemd_service:
     name: etcd.service

@@ -121,6 +121,10 @@ class World:
         ceph = self.state["ceph_releases"].get(self.host, {"now": [18], "updated": [18]})
         return {"outdated": {"reboot": [], "services": []}, "ceph": ceph}
 
+    def rbd_trash_info(self, **_options: Any) -> Object:
+        volumes = [{"pool": pool, "name": name, "id": "1", "size": 1} for pool, name in self.state["trash"][self.host]]
+        return {"unused": {"trash": volumes, "detached": [], "silent": []}}
+
     def tls_certificate(self, **_options: Any) -> Object:
         return {"changed": True}
 

@@ -23,14 +23,12 @@ from ...engines.node import sources as node_sources
 from ...engines.node import system as node_system
 from ...engines.node import updates as node_updates
 from ...engines.ovn import switch as ovn_switch
-from ...engines.store import etcd_report
-from ...engines.store.opener import has_ceph
 from ..pacemaker import report as pacemaker_report
 from ..sites import report as mirror_report
 from ..volumes import base_images as node_images
 from . import pools
 from .ceph import NO_CLUSTER, daemons
-from .store import reader
+from .store import reader, store_facts
 
 # Packages that conflict: a node is either a cluster member or a remote node.
 INSTEAD = {"pacemaker": ("pacemaker-remote",), "pacemaker-remote": ("corosync", "pacemaker")}
@@ -82,8 +80,7 @@ def cluster_facts(params: Object, monitors: list[str], *, thorough: bool) -> Obj
     found = reader().contents(thorough) if params["images"] else NO_CLUSTER
     found = found | own_images() | {"pools": pools.report() if params["images"] else None}
     found["pool_devices"] = {name: describe_pool_devices(name, one) for name, one in params["pool_devices"].items()}
-    store = {"has_ceph": has_ceph(), "etcd": etcd_report.report()}
-    return {**found, **store, "mirror": mirror_report.report(params["mirror"], monitors)}
+    return {**found, **store_facts(), "mirror": mirror_report.report(params["mirror"], monitors)}
 
 
 def network_facts() -> Object:

@@ -12,6 +12,7 @@ from collections.abc import Callable, Mapping
 from typing import NamedTuple
 
 from ...base.resource import Object
+from ...engines.store import etcd_report
 from ...engines.store.opener import has_ceph
 from . import ceph, etcd
 
@@ -48,3 +49,8 @@ ETCD = Reader("etcd", etcd.query_etcd, etcd.summary, etcd.contents, image_files=
 def reader() -> Reader:
     """Return the reader of this node's store."""
     return CEPH if has_ceph() else ETCD
+
+
+def store_facts() -> Object:
+    """Return the facts that tell the controller which store this node has."""
+    return {"has_ceph": has_ceph(), "etcd": etcd_report.report()}

@@ -26,7 +26,7 @@ from ...cluster.ha.state import failures_since, read_state
 from ...cluster.pacemaker import cli, drain, moves, underway
 from ...cluster.pacemaker.cib import ALWAYS, STANDBY, merge, resource_id
 from ...cluster.pacemaker.node import ClusterNodes
-from ...engines.store.opener import connection, has_ceph
+from ...engines.store.opener import connection
 from .agent import Agent, Records
 from .apply import CONNECTION
 from .bmc import fence_device, run_agent
@@ -271,7 +271,7 @@ def undrain_node(guests: Guests, node: str) -> str:
     if fault:
         raise fault
     back = sum(not name.startswith(guests.plan["run"]) for name in vms)
-    return f"{'OSDs' if has_ceph() else 'storage'} up, VMs back: {back}"
+    return f"storage up, VMs back: {back}"
 
 
 def return_nodes(guests: Guests) -> Iterator[Object]:

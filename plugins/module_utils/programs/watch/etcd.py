@@ -15,7 +15,7 @@ from ...engines.pools.stored import table
 from ...engines.pools.stored.pool import StoredPool
 from ...engines.store import etcd_report
 from ...engines.store.interface import Store
-from ...engines.store.opener import has_ceph, home_pool, open_store
+from ...engines.store.opener import home_pool, open_store
 from .records import Records
 from .watcher import Watcher, pause
 
@@ -26,7 +26,7 @@ MEMBERS_SECONDS = 5
 def members(watcher: Watcher, bell: threading.Event) -> None:
     """Report who is in quorum. A lost member makes that slow, so the records have a thread of their own."""
     while True:
-        if is_ours := watcher.cluster and not has_ceph():
+        if is_ours := watcher.etcd:
             found = etcd_report.report()
             watcher.say(etcd={"members": found["members"], "quorum": found["quorum"], "alarms": found["alarms"]})
         pause(bell, max(watcher.every, MEMBERS_SECONDS) if is_ours else 3600)
@@ -36,7 +36,7 @@ def contents(watcher: Watcher, bell: threading.Event) -> None:
     """Report what changes in the store. While that is silent, the last news stay true."""
     reader = Reader(watcher)
     while True:
-        if watcher.cluster and not has_ceph():
+        if watcher.etcd:
             with suppress(ResourceError), open_store() as store:
                 while store and watcher.cluster:
                     reader.look(store)

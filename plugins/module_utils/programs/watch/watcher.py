@@ -79,6 +79,11 @@ class Watcher:
         """Whether it reports about the cluster, and that has Ceph. A new node learns that while it is watched."""
         return self.cluster and has_ceph()
 
+    @property
+    def etcd(self) -> bool:
+        """Whether it reports about the cluster, and that has etcd."""
+        return self.cluster and not has_ceph()
+
     def say(self, **news: Any) -> None:
         """Tell the manager. Without it, there is nothing left to do."""
         line = json.dumps({"at": time.monotonic(), **news}, separators=(",", ":"))
