@@ -18,6 +18,7 @@ MIGRATION = {"web1": Operation.MIGRATE}
 
 @pytest.fixture(autouse=True)
 def _no_warnings():
+    resource.WARNINGS.clear()
     yield
     resource.WARNINGS.clear()
 
