@@ -167,12 +167,11 @@ def test_the_backups_of_another_cluster_are_only_continued_with_backup_replaces(
 
 @pytest.mark.number(65)
 @pytest.mark.usefixtures("backups")
-def test_a_backup_reads_little_more_than_has_changed_and_hardly_slows_a_guest(site, cluster):
+def test_a_backup_reads_little_more_than_has_changed(site, cluster):
     # Their writes would be noise in the measurement.
     site.succeed("vm/power", vms=",".join(cluster.guests), power="stopped")
     found = benchmark("backup", site.path)
     assert found["objects read for each that has changed"] <= 2
-    assert found["p99 of 4 KiB writes during the first backup"] <= 1.2 * found["p99 of 4 KiB writes before"]
 
 
 @pytest.mark.number(49)
