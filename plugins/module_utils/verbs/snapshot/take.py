@@ -119,8 +119,9 @@ def attempt(stillness: Stillness, images: dict[str, Volume], name: str, record: 
     first.set_note(DEFINITION + name, stillness.vm.text)
     first.set_note(RECORD + name, json.dumps(versioned("snapshot", record)))
     # The VM goes on first. Then the threads end: a late snapshot would stay, or find its image closed.
-    threads = ThreadPoolExecutor(len(images))
-    with threads, stillness:
+    with ExitStack() as stack:
+        threads = stack.enter_context(ThreadPoolExecutor(len(images)))
+        stack.enter_context(stillness)
         at = utc_time()
         snap_all(images, name, threads)
     return record | {"at": at, "clean": stillness.clean, "why": stillness.why, "taken": True}
