@@ -60,4 +60,5 @@ def test_a_long_wait_for_ceph_is_explained(play: Play, heals_in: int, says: bool
     done = play(playbook, {"nodes": {"hosts": {"node1": {"speaker": "node1"}}}}, world)
     assert ("for Ceph, which reports OSD_NEARFULL: 1 nearfull osd(s). " in done.words) == says
     assert (done.status != 0) == fails, done.text
-    assert [call[2]["wait"] for call in done.calls if call[0] == "ceph_info"] == [30, 3570]
+    waits = [("ceph_info", 30), ("ceph_info", 3570), *([] if fails else [("storage_info", 30)])]
+    assert [(call[0], call[2]["wait"]) for call in done.calls[1:]] == waits
