@@ -210,7 +210,7 @@ argument_specs:
         default: 2000
         description:
           - The longest pause of a guest at the end of a live migration, in milliseconds.
-          - A migration aims at 300, and raises that in steps only while the guest changes its memory faster than it is copied.
+          - A migration aims at 20, and raises that in steps only while the guest changes its memory faster than it is copied.
       ha_migration_streams:
         type: int
         default: 0

@@ -12,8 +12,8 @@ from collections.abc import Mapping
 
 from ...base.resource import Object
 
-# QEMU's own limit of the pause, in milliseconds, and the factor of each step beyond it.
-FIRST_PAUSE, STEP = 300, 1.25
+# The pause in milliseconds: at first, and up to where a step doubles it, which is QEMU's own limit. Then the factor.
+FIRST_PAUSE, SHORT_PAUSE, STEP = 20, 300, 1.25
 # Passes with the longest pause that may gain nothing. QEMU needs about 20 to slow a guest down as far as it can.
 FUTILE = 40
 # Seconds without any progress. TCP needs about 13 to recover from 8 s of silence.
@@ -86,7 +86,7 @@ class Pace:
         if size < self._shortest:
             self._shortest, self.futile = size, 0
         elif self.pause < self.limit:
-            self.pause = min(round(self.pause * STEP), self.limit)
+            self.pause = min(max(min(2 * self.pause, SHORT_PAUSE), round(self.pause * STEP)), self.limit)
         else:
             self.futile += 1
 

@@ -21,12 +21,12 @@ def copy(sizes, limit=2000):
 
 def test_a_copy_that_converges_keeps_the_short_pause_however_long_it_takes():
     found, pauses = copy(range(50_000, 0, -1))
-    assert (set(pauses), found.hopeless(50_001)) == ({300}, "")
+    assert (set(pauses), found.hopeless(50_001)) == ({20}, "")
 
 
-def test_the_pause_rises_in_small_steps_up_to_the_limit():
-    assert copy([GIB] * 8, limit=700)[1] == [300, 300, 375, 469, 586, 700, 700, 700]
-    assert set(copy([GIB] * 8, limit=50)[1]) == {50}
+def test_the_pause_rises_in_steps_up_to_the_limit():
+    assert copy([GIB] * 11, limit=700)[1] == [20, 20, 40, 80, 160, 300, 375, 469, 586, 700, 700]
+    assert set(copy([GIB] * 8, limit=15)[1]) == {15}
 
 
 def test_a_guest_that_is_too_busy_is_given_up():
