@@ -5,3 +5,4 @@ bugfixes:
     and no longer fails the run for all others.
   - The command ``cairn status`` only says "Everything runs" if all VMs do.
   - manager - The console names a lost disk also for a VM that runs or is meant to be off, and a lost TPM.
+  - libvirt - The first run no longer fails if libvirtd ends for idleness at the moment of its reload.

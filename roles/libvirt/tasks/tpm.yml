@@ -22,6 +22,9 @@
   when:
     - not cairn_node.services['cairn-tpm.service'].enabled
     - not (ansible_check_mode and 'libvirt-daemon-system' in cairn_node.missing_packages)
+  # On a new node, the daemon still has Debian's idle timeout, and may end just now. The second attempt starts it.
+  retries: 1
+  delay: 1
 
 - name: Start cairn-tpm
   ansible.builtin.systemd_service:
