@@ -6,3 +6,4 @@ bugfixes:
   - The command ``cairn status`` only says "Everything runs" if all VMs do.
   - manager - The console names a lost disk also for a VM that runs or is meant to be off, and a lost TPM.
   - libvirt - The first run no longer fails if libvirtd ends for idleness at the moment of its reload.
+  - A run that ended while it was connecting to a node again could leave the cluster's lock taken for good.

@@ -122,6 +122,10 @@ def _outlive(run: Object, meanwhile: Callable[[], None], last: Callable[[], obje
         signal.setitimer(signal.ITIMER_REAL, 0)
         signal.signal(signal.SIGALRM, signal.SIG_DFL)
         signal.alarm(PATIENCE)
+        # An ssh that is still connecting would take the lock again after its release, and keep it for ever.
+        signal.signal(signal.SIGTERM, signal.SIG_IGN)
+        os.killpg(0, signal.SIGTERM)
+        signal.signal(signal.SIGTERM, signal.SIG_DFL)
         last()
     finally:
         os._exit(0)

@@ -150,7 +150,9 @@ class Day:
                 # Not all of them can be asked to shut down.
                 self.cairn.wait(self.cairn.start("power", {"vms": new, "power": "powered_off"}))
                 gone = [Edit(host=vm, remove=True, settings={"vm_delete_disks": True}) for vm in new]
-                self.finish(self.cairn.apply(self.cairn.propose(*gone).id))
+                self.finish(removal := self.cairn.apply(self.cairn.propose(*gone).id))
+                # It would have the cluster's lock during the next test.
+                self.kept_up(removal)
             for name in {one.name for one in self.cairn.accounts()} - {"admin"}:
                 self.cairn.remove_account(name)
             self.settle()
