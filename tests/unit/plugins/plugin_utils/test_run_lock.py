@@ -68,6 +68,21 @@ def test_something_is_done_when_a_run_is_killed(tmp_path: Path) -> None:
         assert wait((tmp_path / "ended").exists, 10, pause=0.05)
 
 
+def test_a_connection_that_is_still_being_made_ends_with_the_run(tmp_path: Path) -> None:
+    """Like Ansible's plugin for SSH, this leaves its child running when it is interrupted."""
+    held = tmp_path / "held"
+
+    def connect(command: str) -> int:
+        return subprocess.Popen(["sh", "-c", command]).wait()
+
+    with subprocess.Popen(["sleep", "60"]) as main:
+        meanwhile = f"exec 9> {held}; flock 9; touch {tmp_path}/begun; exec sleep 60"
+        run_lock.keep_running(connect, {"process": main.pid}, meanwhile, f"flock {held} touch {tmp_path}/ended")
+        assert wait((tmp_path / "begun").exists, 10, pause=0.05)
+        main.kill()
+        assert wait((tmp_path / "ended").exists, 20, pause=0.05)
+
+
 def test_a_run_goes_on_while_another_one_tries_to_start(file: Path) -> None:
     with subprocess.Popen(["sleep", "60"]) as main:
         run = run_lock.describe_run({}) | {"process": main.pid}
