@@ -80,6 +80,8 @@ def flaws(console: Console, resize: Callable[..., None], pages: list[str]) -> li
     for path in pages:
         resize(1440)
         console.open(path)
+        # A prediction that is on its way is pale on purpose.
+        console.wait(lambda: not console.browser.find_elements(By.CSS_SELECTOR, "[aria-busy=true]"), "the prediction")
         console.browser.execute_script(AXE.read_text(encoding="utf-8"))
         found += [f"{path}: {text}" for text in console.browser.execute_async_script(check, [])]
         ids = console.browser.execute_script("return [...document.querySelectorAll('[id]')].map(({ id }) => id)")

@@ -33,8 +33,8 @@ def test_what_waits_appears_and_is_cancelled(console: Console, resize: Callable[
             assert console.browser.execute_script("return document.documentElement.scrollWidth - innerWidth") <= 0
 
     console.press("Cancel", ".tasks")
-    console.see(".drawer", "Cancelled before it began.\nThe inventory has this change, but the cluster doesn't yet.")
-    console.see(".drawer footer", r"Apply again\s*Revert")
+    console.see(".drawer", "Cancelled. Nothing was changed, and the inventory is without this change again.")
+    console.see(".drawer footer", r"Apply again\s*Edit and try again")
     console.close()
     console.see(".tasks", "cancelled")
 
