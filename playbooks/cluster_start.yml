@@ -54,17 +54,16 @@
   hosts: "{{ query('cairn.hci.decided', '_asked.monitor') }}"
   gather_facts: false
   tasks:
-    - name: Let Pacemaker start the VMs
+    - name: Start the highly available VMs
       when: lookup('cairn.hci.checked', 'ha_enabled', strict=false)
       block:
         - name: Wait for the quorum
           cairn.hci.cluster_node_info:
             timeout: 300
 
-        - name: Let Pacemaker start the VMs
-          cairn.hci.cib:
-            name: cairn-stopped
-            state: absent
+        - name: Let the nodes start the VMs
+          cairn.hci.step:
+            vms_stopped: {stopped: false}
 
 - name: Start the VMs that belong to one node
   hosts: "{{ query('cairn.hci.decided', '_asked.answering') }}"

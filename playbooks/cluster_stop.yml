@@ -49,14 +49,9 @@
         timeout: 0
       register: stop_look
 
-    # Only the VMs: a remote node whose connection is stopped, too, would be reset by its watchdog.
-    - name: Let Pacemaker stop the VMs
-      cairn.hci.cib:
-        name: cairn-stopped
-        section: constraints
-        xml: >-
-          <rsc_location id="cairn-stopped" rsc-pattern="^vm-"><rule id="cairn-stopped-rule" score="-INFINITY"><expression
-          id="cairn-stopped-everywhere" attribute="#uname" operation="defined"/></rule></rsc_location>
+    - name: Let the nodes stop the VMs
+      cairn.hci.step:
+        vms_stopped: {stopped: true}
 
     - name: Wait until the VMs are off
       cairn.hci.settle:

@@ -48,11 +48,6 @@
         fail_msg: "{{ promote_taken.msg | default('') }}"
         quiet: true
 
-    # While the VMs belonged to the other cluster, starting them here has failed. Pacemaker would only try again after ten minutes.
-    - name: Clear earlier failures
-      ansible.builtin.command: crm_resource --cleanup
-      changed_when: false
-
     - name: Add the VMs that only the other inventory declares
       ansible.builtin.add_host: >-
         {{ {'name': item.name, 'groups': ['vms'], 'inventory_dir': inventory_dir}

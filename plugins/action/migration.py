@@ -12,7 +12,7 @@ from contextlib import suppress
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ..module_utils.base.resource import Object
-from ..module_utils.cluster.pacemaker import ownership
+from ..module_utils.cluster.ha import ownership
 from ..plugin_utils.actions.library import LibraryAction
 from ..plugin_utils.runs import run_lock
 

@@ -13,8 +13,8 @@ from ansible.utils.display import Display
 from ..module_utils.base.calls import failure
 from ..module_utils.base.problem import Problem
 from ..module_utils.base.resource import Object, Refusal
-from ..module_utils.cluster.pacemaker import progress
-from ..module_utils.cluster.pacemaker.scope import Scope
+from ..module_utils.cluster.ha import progress
+from ..module_utils.cluster.ha.scope import Scope
 from ..plugin_utils.actions.polling import PollingAction
 
 LOOK = 2.0
@@ -64,7 +64,7 @@ class ActionModule(PollingAction):
             problems += self.watch.misplaced(settled, stopped=bool(self._task.args.get("stopped")))
         elif not self.watch.abandoned:
             seconds = time.monotonic() - self.watch.start
-            problems.append(Problem("busy", text=f"Pacemaker is still busy after {seconds:.0f} s; see 'crm_mon -1'."))
+            problems.append(Problem("busy", text=progress.still_busy(seconds)))
         warnings = [text for text in self.watch.failures.values() if text not in failed]
         # One look is not enough to tell.
         done: Object = {"changed": False, "moved": self.shown, "settled": settled and settled | {"idle": idle}}

@@ -85,7 +85,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.base.calls import failure
 from ..module_utils.base.resource import ResourceError
-from ..module_utils.cluster.pacemaker.balance import plan_balance
+from ..module_utils.cluster.ha.balance import plan_balance
 
 NUMBERS = {
     "tolerance": {"type": "float", "default": 5},

@@ -115,7 +115,7 @@ nodes:
 """
 
 from ..module_utils.base.module import run_module
-from ..module_utils.cluster.pacemaker.node import ClusterNodes
+from ..module_utils.cluster.ha.cluster_nodes import ClusterNodes
 from ..module_utils.engines.store.opener import CONNECTION
 
 OPTIONS = {

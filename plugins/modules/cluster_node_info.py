@@ -54,7 +54,7 @@ nodes:
 """
 
 from ..module_utils.base.module import run_info
-from ..module_utils.cluster.pacemaker.node import ClusterNodes
+from ..module_utils.cluster.ha.cluster_nodes import ClusterNodes
 
 
 def main() -> None:

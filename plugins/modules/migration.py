@@ -86,7 +86,7 @@ migrations:
 """
 
 from ..module_utils.base.module import run_module
-from ..module_utils.cluster.pacemaker.migration import Migrations
+from ..module_utils.cluster.ha.requests import Migrations
 
 OPTIONS = {
     "name": {"type": "str", "required": True},

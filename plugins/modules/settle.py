@@ -121,7 +121,7 @@ about:
 """
 
 from ..module_utils.base.module import run_query
-from ..module_utils.cluster.pacemaker import underway
+from ..module_utils.cluster.ha import underway
 
 OPTIONS = {
     "timeout": {"type": "int", "default": 3600},

@@ -107,7 +107,7 @@ vms:
 """
 
 from ..module_utils.base.module import managing, run
-from ..module_utils.cluster.pacemaker.vm import COMMON, Vms
+from ..module_utils.cluster.ha.vm import COMMON, Vms
 from ..module_utils.engines.libvirt.connection import CONNECTION
 from ..module_utils.engines.libvirt.spec import DOMAIN, PLACEMENT, STORAGE
 from ..module_utils.engines.store.opener import CONNECTION as CEPH

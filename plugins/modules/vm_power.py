@@ -90,7 +90,7 @@ vms:
 """
 
 from ..module_utils.base.module import managing, run
-from ..module_utils.cluster.pacemaker.power import PoweredVms
+from ..module_utils.cluster.ha.powered_vms import PoweredVms
 from ..module_utils.engines.libvirt.connection import CONNECTION
 
 OPTIONS = {

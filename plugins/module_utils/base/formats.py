@@ -14,6 +14,7 @@ from .resource import Object, ResourceError
 
 VERSIONS = {
     "backup": 1,
+    "ha": 1,
     "mirror": 1,
     "mirrored_volume": 1,
     "record": 1,

@@ -28,9 +28,7 @@ def migrate(context: Context, vms: list[str], to: str = "", migrate_timeout: int
 
 
 def _fate(request: Object) -> str:
-    if not request["changed"]:
-        return "no migration is under way"
-    return "migration cancelled" if request["state"] == "absent" else "too late, it has moved"
+    return "migration cancelled" if request["changed"] else "no migration is under way"
 
 
 @verb("Cancel the live migrations", below_run=False)

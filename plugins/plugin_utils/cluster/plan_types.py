@@ -148,8 +148,6 @@ class HaPlan(FencingPlan):
     balance: Object | None  # ha_balance
     sleep: dict[str, list[str]]  # by node, when it may be off
     ipc_limit: int  # Pacemaker's cluster-ipc-limit
-    ipc_buffer: int  # Pacemaker's largest message, in bytes
-    start_timeout: int  # seconds in which a VM must start
     shutdown_minutes: int  # how long a node may take to give its VMs away
 
 

@@ -46,6 +46,7 @@ ON_NODES = (
     Port("rpcbind", "rpcbind, for pools and backups on NFS", TCP + UDP, ("111",), f"{NODES}, the servers", "rpcbind"),
     Port("corosync", "Corosync, encrypted", UDP, ("5405-5406",)),
     Port("lookout", "[`cairn-lookout`](../recovery/partial.md#firewalls), signed", UDP, ("5413",)),
+    Port("bell", "`cairn-migrate`: an empty datagram that has it look at the store", UDP, ("5414",)),
     Port("remote", "Pacemaker's remote nodes, with TLS", TCP, ("3121",)),
     Port("time", "time, if no time server can be reached", UDP, ("123",), NODES, "time"),
     Port("exporters", "[monitoring](../manager/monitoring.md), with TLS", TCP, ("9998",), "the manager", "exporters"),

@@ -28,8 +28,6 @@ from .plan import PORTS, full_members, levels, node_ids, pinned, protected, test
 # A label is part of the IDs of the CIB.
 _LABEL = re.compile(r"[a-z0-9][a-z0-9._-]*", re.IGNORECASE)
 
-# Bytes per VM and node in a large compressed CIB. Unlike the plan's CIB_ENTRY, it has no margin.
-USUAL_CIB_ENTRY = 40
 
 # For a full member, and for a remote node.
 NO_FENCE = (
@@ -315,22 +313,10 @@ def check_newcomers(inventory: Inventory) -> Iterator[str]:
         )
 
 
-def check_growth(inventory: Inventory) -> Iterator[str]:
-    """Check that the CIB still fits into the messages of the running members.
-
-    A plan that adds nothing always passes, because only site.yml writes a larger size for the next start.
-    """
-    reports = [facts["ha"] for facts in answers(inventory) if facts["ha"].get("ipc_buffer")]
-    before = max((one["vm_count"] * len(one["peers"]) for one in reports if one["peers"]), default=None)
-    if before is None:
-        return
-    most = max(before, min(one["ipc_buffer"] for one in reports) // USUAL_CIB_ENTRY)
-    vms, nodes = sum(protected(vm, inventory) for vm in inventory.present()), len(inventory.everyone())
-    if vms * nodes > most:
-        yield (
-            f"{vms} VMs on {nodes} nodes exceed the message size that Pacemaker was started with; run site.yml with "
-            f"as many as fit (VMs times nodes up to {most}), then playbooks/rolling_reboot.yml, then add the rest."
-        )
+def check_constraints(inventory: Inventory) -> Iterator[str]:
+    """Check that nothing of somebody's own in Pacemaker refers to the VMs that it had in the releases 1.x."""
+    reports = (facts["ha"] for facts in answers(inventory) if facts["ha"].get("running"))
+    yield from dict.fromkeys(text for one in reports for text in one.get("foreign_constraints", ()))
 
 
 def managed(inventory: Inventory) -> list[str]:
@@ -364,6 +350,6 @@ def check(inventory: Inventory, problems: Problems, bad: set[str]) -> None:
         problems.extend("", check_majority(inventory))
         problems.extend("", check_voters(inventory))
         problems.extend("", check_newcomers(inventory))
-        problems.extend("", check_growth(inventory.with_others()))
+        problems.extend("", check_constraints(inventory))
         if not bad & inventory.nodes.keys():
             check_fencing(inventory, problems)

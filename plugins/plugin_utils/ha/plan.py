@@ -50,8 +50,6 @@ CIPHER = 3
 PASSWORD_SCRIPT = "/etc/pacemaker/cairn/bmc-{node}"
 # Resources times nodes that Pacemaker's default cluster-ipc-limit of 500 is meant for.
 IPC_STEP = 500
-# Bytes that a VM adds to the compressed CIB for each node, which reports whether the VM runs there.
-CIB_ENTRY = 64
 # Bytes per second at which a node gives its VMs away, over 1 Gbit/s, and seconds that each migration takes besides.
 MIGRATION_SPEED, MIGRATION_START = 100 * MIB, 5
 
@@ -347,18 +345,9 @@ def remote_timeout(inventory: Inventory) -> int:
     return int(max(inventory.cluster("ha_remote_timeout"), math.ceil(retry)))
 
 
-def ipc_limit(vms: int, nodes: int) -> int:
+def ipc_limit(nodes: int) -> int:
     """Pacemaker's cluster-ipc-limit: resources times nodes (Pacemaker Explained), in steps, so it seldom changes."""
-    return max(1, -(-(vms + 2 * nodes) * nodes // IPC_STEP)) * IPC_STEP
-
-
-def ipc_buffer(vms: int, nodes: int) -> int:
-    """Pacemaker's PCMK_ipc_buffer: the largest message in bytes, which is the whole CIB, compressed with bzip2.
-
-    Daemons read it only when they start, so it allows for twice as many VMs. A dozen connections on each node take up
-    three times as much memory each, so it isn't simply large. Pacemaker 3.0.1 and later split messages and ignore it.
-    """
-    return max(MIB, 1 << (2 * CIB_ENTRY * vms * nodes - 1).bit_length())
+    return max(1, -(-3 * nodes * nodes // IPC_STEP)) * IPC_STEP
 
 
 def shutdown_minutes(memory: float, vms: int, migrations: int) -> int:
@@ -415,8 +404,6 @@ def plan(
         "migrations": migrations,
         "balance": inventory.cluster("ha_balance"),
         "sleep": {name: node.get("ha_sleep") for name, node in nodes.items() if node.get("ha_sleep")},
-        "ipc_limit": ipc_limit(protected_vms, everyone),
-        "ipc_buffer": ipc_buffer(protected_vms, everyone),
-        "start_timeout": inventory.cluster("ha_start_timeout"),
+        "ipc_limit": ipc_limit(everyone),
         "shutdown_minutes": shutdown_minutes(max(one.memory for one in room), protected_vms, migrations),
     }

@@ -96,7 +96,7 @@ def _in_use(inventory: Inventory) -> dict[str, object]:
         "drbd": any(can.paired for can in inventory.storage_pools.values()),
         **{name: name in daemons for name in ("s3", "nfs")},
         "rpcbind": any(reserved.nfs_servers(inventory)),
-        **dict.fromkeys(("corosync", "lookout", "remote"), cluster("ha_enabled")),
+        **dict.fromkeys(("corosync", "lookout", "bell", "remote"), cluster("ha_enabled")),
         # Without a manager, they are there for somebody else's Prometheus, which has a certificate.
         "exporters": exporters is not False and (inventory.managers or declared(inventory, "exporters") is not None),
         **{name: _vnis(inventory, name) for name in ("overlays", "evpn")},

@@ -198,11 +198,11 @@ def fence_rows(ha: Object | None) -> list[tuple[object, ...]]:
 
 
 def vm_table(nodes: Mapping[str, Object | None], wanted: Mapping[str, str], ha: Object | None) -> list[str]:
-    """The VMs; if Pacemaker runs, with its view of them before the last column."""
+    """The VMs; with high availability, with the cluster's view of them before the last column."""
     header: tuple[str, ...] = ("VM", "NODE", "STATE", "VCPUS", "MEMORY", "LOG IN WITH")
     rows = vm_rows({name: facts for name, facts in nodes.items() if facts or not sleep_state(name, ha)}, wanted)
     if ha is not None:
-        header = (*header[:-1], "PACEMAKER", header[-1])
+        header = (*header[:-1], "CLUSTER", header[-1])
         rows = [(*row[:-1], seen(ha["resources"].get(resource_id(str(row[0])))), row[-1]) for row in rows]
     return table(header, rows)
 

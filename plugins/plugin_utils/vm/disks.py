@@ -195,8 +195,8 @@ def _with_unseen_disks(inventory: Inventory) -> dict[str, str]:
 
 
 def _has_vms(inventory: Inventory) -> bool:
-    """Whether the nodes know of any VM with disks in a pool. If not, the cluster is still being built."""
-    counted = any(node.ha.get("vm_count") for node in inventory.nodes.values())
+    """Whether the cluster may have VMs with disks in a pool. If not, it is still being built."""
+    counted = any(node.ha.get("running") for node in inventory.nodes.values())
     return counted or any(inventory.once(past.attached).values())
 
 

@@ -26,7 +26,6 @@ ON_EACH_NODE = (LOCAL_DISKS, NODE, LOCAL_REMOVE)
 # The parts of the plan that list VMs, and those that list their images.
 OF_VMS = ("identities", "identities_absent", "new_pairs", "restores", "moves", "clones", "records")
 OF_IMAGES = ("disks", "seeds", "disks_absent", "disks_in_use", "seeds_absent")
-SHARING = ("apart", "together")
 # The codes of the problems that only say whether a VM runs.
 OF_POWER = ("off", "power")
 
@@ -42,7 +41,7 @@ class Steps:
     complete: Callable[[list[Object]], list[Object]]
     # The hardware of VMs that come from backups, which only those know.
     restored: Mapping[str, Any] = field(default_factory=dict)
-    # The only VMs that may change. The plan lists others for their constraints.
+    # The only VMs that may change.
     only: Collection[str] | None = None
 
     def of(self, stage: str, node: str) -> list[Object]:
@@ -59,8 +58,6 @@ class Steps:
         owners = {one["name"]: owner(one["name"], self.plan["vms"]) for one in arguments.get("images", ())}
         if dotted := {image: vm for image, vm in owners.items() if vm and vm != image.rpartition(".")[0]}:
             step["params"]["owners"] = dotted
-        if module == "vm" and self.only is not None:
-            step["params"]["context"] = sorted({one["name"] for one in arguments["vms"]}.difference(self.only))
         return step
 
     def _held(self, part: str, holder: str) -> list[Object]:
@@ -153,17 +150,6 @@ def owner(image: str, vms: Collection[str]) -> str | None:
     return None
 
 
-def sharing(specs: Iterable[Object], vms: Collection[str]) -> list[Object]:
-    """Return these VMs of the cluster, and all that may share a constraint with one, now or until now."""
-    specs = list(specs)
-    first = {name for spec in specs for name in spec.get("start_after", ())}
-    return [
-        spec
-        for spec in specs
-        if spec["name"] in vms or spec["name"] in first or any(map(spec.get, (*SHARING, "start_after")))
-    ]
-
-
 def narrowed(plan: Plan, vms: Collection[str], powered: Collection[str], images: Collection[str] = ()) -> Plan:
     """Return the part of a plan that is about some VMs and `images`. Only `powered` VMs are started or stopped."""
 
@@ -176,8 +162,7 @@ def narrowed(plan: Plan, vms: Collection[str], powered: Collection[str], images:
     found |= {part: [one for one in parts[part] if owner(one["name"], plan["vms"]) in vms] for part in OF_IMAGES}
     domains = {node: [own(one) for one in there if one["name"] in vms] for node, there in plan["domains"].items()}
     released = [name for name in plan["ha_released"] if name in vms]
-    of_cluster = any(spec["name"] in vms for spec in plan["ha_vms"])
-    specs = [own(spec) for spec in sharing(plan["ha_vms"], vms)] if of_cluster or released else []
+    specs = [own(spec) for spec in plan["ha_vms"] if spec["name"] in vms]
     used = [one for one in (*specs, *(one for there in domains.values() for one in there)) if one["name"] in vms]
     bases = set(map(base_of, [*found["disks"], *(drive for one in used for drive in one.get("cdroms", ()))]))
     bases |= {one["name"] for one in plan["images"] if one["name"].rpartition(".")[0].removeprefix("base.") in images}

@@ -34,9 +34,6 @@
     name: cairn.hci.cairn
     tasks_from: library
 
-- name: Set up live migration
-  ansible.builtin.import_tasks: migration.yml
-
 # Corosync can't change the address of a node that it knows, so it must forget the node first. The node itself is stopped.
 - name: Let Corosync forget the nodes whose address changes
   ansible.builtin.include_tasks: forget.yml
@@ -67,3 +64,7 @@
   vars:
     ansible_pipelining: true
   register: _ha_guard
+
+# After the settings, which it needs, and before the resources, which wait for it.
+- name: Set up the service of the VMs
+  ansible.builtin.import_tasks: service.yml

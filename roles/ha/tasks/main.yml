@@ -51,9 +51,21 @@
     purge: true
     # They may return.
     keep: "{{ cairn_plan.absent | list }}"
-  # Ansible evaluates this even if the role is skipped because of ha_enabled: false.
-  delegate_to: "{{ (cairn_plan.ha.members | default([]) | rejectattr('remote') | first | default(cairn_plan.monitors | first)).name }}"
+  delegate_to: "{{ ha_member }}"
   run_once: true
+
+- name: Let the store say which node has each VM
+  cairn.hci.step:
+    changeover: {}
+  delegate_to: "{{ ha_member }}"
+  run_once: true
+
+- name: Remove the agent that ran each VM in the releases 1.x
+  cairn.hci.config_file:
+    files:
+      - {path: /usr/lib/ocf/resource.d/cairn/vm, state: absent}
+      - {path: /usr/local/lib/cairn/vm.py, state: absent}
+      - {path: /usr/local/lib/cairn/tpm.py, state: absent}
 
 - name: Set up the schedule
   ansible.builtin.include_tasks: schedule.yml

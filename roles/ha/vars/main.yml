@@ -15,6 +15,8 @@ ha_key: >-
           | default(ansible_check_mode | ternary('to be made', '')) }}
 # A remote node has no vote. The full members run VMs on it, over a connection with a key.
 ha_remote: "{{ inventory_hostname in cairn_plan.ha.remotes }}"
+# Ansible evaluates this even if the role is skipped because of ha_enabled: false.
+ha_member: "{{ (cairn_plan.ha.members | default([]) | rejectattr('remote') | first | default(cairn_plan.monitors | first)).name }}"
 ha_service: "{{ ha_remote | ternary('pacemaker_remote.service', 'pacemaker.service') }}"
 ha_sbd: "{{ ha_remote | ternary('sbd_remote.service', 'sbd.service') }}"
 ha_moved: "{{ cairn_plan.nodes | dict2items | selectattr('value.moved') | map(attribute='key') }}"
@@ -87,12 +89,7 @@ ha_files:
   - {path: /usr/local/lib/cairn/power.py, content: "{{ 'programs.agent.power' | cairn.hci.launcher }}", mode: "0755"}
   - {path: /usr/sbin/fence_cairn_storage, content: "{{ 'programs.agent.fence_cairn_storage' | cairn.hci.launcher(flags='BI') }}", mode: "0755"}
   - {path: /usr/sbin/fence_cairn_bmc, content: "{{ 'programs.agent.fence_cairn_bmc' | cairn.hci.launcher(flags='BIS') }}", mode: "0755"}
-  - {path: /usr/local/lib/cairn/tpm.py, content: "{{ 'programs.agent.tpm' | cairn.hci.launcher }}"}
-  - {path: /usr/local/lib/cairn/vm.py, content: "{{ 'programs.agent.vm' | cairn.hci.launcher }}"}
-  - path: /usr/lib/ocf/resource.d/cairn/vm
-    content: "{{ lookup('ansible.builtin.file', 'vm.sh', rstrip=false) }}"
-    mode: "0755"
-
+  - {path: /usr/lib/ocf/resource.d/cairn/vms, content: "{{ 'programs.vms.agent' | cairn.hci.launcher(flags='BI') }}", mode: "0755"}
 # The guard reads these only when it starts. With an outdated key, it would mistake the next restart of a monitor for a loss of the
 # storage, and kill the guests.
 ha_guard_key_files:

@@ -42,7 +42,7 @@ from cairn.server.cluster.news.pacemaker import Status
 from cairn.server.cluster.news.watch import OFTEN, PATIENCE, SELDOM, Watch
 from cairn.server.cluster.outlook import capacity
 from cairn.server.cluster.outlook.affinity import domains, strict
-from cairn.server.cluster.outlook.losses import Losses
+from cairn.server.cluster.outlook.losses import Losses, loss_of
 from cairn.server.cluster.outlook.places import Places
 from cairn.server.cluster.picture.assemble import assemble
 from cairn.server.cluster.picture.incidents import Incidents
@@ -230,7 +230,7 @@ class Cluster:
         status = self._pacemaker()
         if node not in status.nodes:
             raise Missing(f"The cluster has no node {node}.")
-        return self._losses.get(status, node)
+        return loss_of(status, node)
 
     def places(self, vm: str) -> list[Place]:
         """Return for each node whether a VM may run there."""
@@ -238,7 +238,7 @@ class Cluster:
         found = next((one for one in self._state.vms if one.name == vm), None)
         if not found:
             raise Missing(f"There is no VM {vm}.")
-        loss = self._losses.get(status, found.node) if found.node in status.nodes else None
+        loss = loss_of(status, found.node) if found.node in status.nodes else None
         return list(Places(self._watch.known, status, found).all(loss))
 
     def capacity(self, memory: int, vcpus: int) -> Capacity:

@@ -21,9 +21,11 @@ from ...base.command import output
 from ...base.problem import Problem
 from ...base.resource import Object, Refusal, ResourceError, converge, tell
 from ...engines.libvirt.migration_progress import progress_line
-from ..pacemaker import cib_migrations, cli, moves, progress, underway
-from ..pacemaker.migration import Migrations
-from ..pacemaker.scope import Scope
+from ..pacemaker import cli
+from . import ownership, progress, rules, stored, underway
+from .requests import Migrations
+from .scope import Scope
+from .view import read_view
 
 QUORUM_SECONDS = 10
 
@@ -57,7 +59,7 @@ class Waiter:
     def __init__(self, *, vms: Collection[str] = (), nodes: Collection[str] = (), empty: Collection[str] = ()) -> None:
         """Make it before the change, so that it notices all that follows."""
         self.since, scope = time.time(), Scope(vms, nodes, empty)
-        self.watch = progress.Watch(time.monotonic(), moves.vms(cli.resources(cli.monitor())), scope)
+        self.watch = progress.Watch(time.monotonic(), read_view().vms, scope)
         # The lines that last.
         self.lines: list[str] = []
 
@@ -66,11 +68,11 @@ class Waiter:
         self.lines += lasting
         moving = [progress_line(vm, one) for vm, one in sorted(self.watch.migrations.items())]
         # There is always a line, because only that shows whether the caller is still there.
-        for line in [*lasting, *moving] or ["Waits for Pacemaker."]:
+        for line in [*lasting, *moving] or ["Waits for the nodes."]:
             tell(line)
 
     def wait(self, seconds: float) -> list[Problem]:
-        """Return what has gone wrong. Raise ResourceError if Pacemaker is busy for `seconds` without a copy."""
+        """Return what has gone wrong. Raise ResourceError if the cluster is busy for `seconds` without a copy."""
         state = underway.follow(self.watch, self.since, seconds, self._each)
         failed = self.watch.problems(live=True)
         about = {text: progress.vm_of_failure(key) for key, text in self.watch.failures.items()}
@@ -81,7 +83,7 @@ class Waiter:
 def cancel_own(owner: str) -> None:
     """Cancel the migrations of an owner. An error in that must not hide why they are cancelled."""
     with suppress(ResourceError):
-        cli.amend(lambda cib: cib_migrations.abandoned(cib, owner))
+        stored.order(lambda table: rules.abandon(table, owner, time.time()))
 
 
 def plan_of(requests: Migrations, result: Object) -> dict[str, tuple[str, str]]:
@@ -133,11 +135,11 @@ def migrate(targets: Mapping[str, str | None], seconds: int, by: str, *, check: 
         problems = waiter.wait(seconds)
     except BaseException:
         if not check:
-            cancel_own(cib_migrations.owner_named(run))
+            cancel_own(ownership.owner_named(run))
         raise
     places = waiter.watch.places or {}
     if waiter.watch.abandoned:
-        cancel_own(cib_migrations.owner_named(run))
+        cancel_own(ownership.owner_named(run))
     else:
         problems += astray(moving, places, {one.about for one in problems})
     now = {vm: None if places.get(vm, "stopped") == "stopped" else places[vm] for vm in plan}
@@ -146,7 +148,7 @@ def migrate(targets: Mapping[str, str | None], seconds: int, by: str, *, check: 
 
 
 def cancel(vms: Iterable[str], quorum_seconds: int, *, check: bool = False) -> Applied:
-    """Leave VMs where they are, whoever has asked for their migration. For one that stays `present`, it is too late."""
+    """Leave VMs where they are, whoever has asked for their migration."""
     items = [{"name": vm, "to": None, "state": "absent"} for vm in dict.fromkeys(vms)]
     return apply(Migrations, {"timeout": quorum_seconds}, items, check=check)
 

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from ...base.applying import apply
 from ...base.resource import Object
 from ..pacemaker import cli
-from ..pacemaker.node import ClusterNodes
+from .cluster_nodes import ClusterNodes
 
 
 @dataclass(frozen=True)

@@ -8,46 +8,65 @@ Private to the collection. It runs on the nodes without Ansible.
 
 from __future__ import annotations
 
-from collections.abc import Set
+import time
+from collections.abc import Collection, Mapping
 from contextlib import suppress
 
-from ...base.resource import ResourceError
-from ..pacemaker import cli
-from ..pacemaker.cib import resource_id
-from ..pacemaker.cib_power import switch
-from ..pacemaker.cib_vms import renamed_cib
+from ...base.resource import Object, ResourceError
+from . import rules, stored
+from .members import read_members
+from .settling import settle
+from .table import Table
+
+
+def switch(running: Mapping[str, bool]) -> None:
+    """Tell the cluster whether to run VMs. Those that should run get their nodes in the same write."""
+    members = read_members() if any(running.values()) else None
+
+    def change(table: Table) -> None:
+        for name in running.keys() & table.vms.keys():
+            rules.want(table, name, running=running[name])
+        if members:
+            settle(table, members, time.time())
+
+    stored.order(change)
 
 
 def want(vm: str, *, running: bool) -> None:
-    """Tell the cluster whether to run a VM."""
-    cli.amend(lambda cib: switch(cib, {vm: not running}))
+    """The same for one VM."""
+    switch({vm: running})
 
 
 def rename_vm(old: str, new: str) -> None:
-    """Give a VM that is off another name, with all rules that refer to it."""
-    cib = cli.query()
-    cli.patch(cib, renamed_cib(cib, old, new))
+    """Give a VM that is off another name, also where others start after it."""
+
+    def change(table: Table) -> None:
+        if old not in table.vms:
+            return
+        if table.vms[old].node:
+            raise ResourceError(f"{old} has been started meanwhile; shut it down, and rename it again.")
+        table.vms[new] = table.vms.pop(old)
+        for name, terms in [(name, vm.terms) for name, vm in table.vms.items() if old in vm.terms.start_after]:
+            before = tuple(sorted(new if one == old else one for one in terms.start_after))
+            table.set(name, terms=terms._replace(start_after=before))
+
+    stored.order(change)
 
 
-def retry_start(vm: str) -> None:
-    """Have Pacemaker forget that a VM has failed to start. It would only try again after ten minutes."""
+def retry_starts(vms: Collection[str] | None = None, node: str = "") -> None:
+    """Forget that some or all VMs have failed, on one node or on all. Otherwise, that takes ten minutes."""
     with suppress(ResourceError):
-        cli.ask_pacemaker("crm_resource", "--cleanup", "--resource", resource_id(vm), "--operation", "start")
+        stored.order(lambda table: rules.forgive(table, list(table.vms) if vms is None else vms, node))
 
 
-def allow_starts(vms: Set[str], node: str) -> set[str]:
-    """Have Pacemaker forget that VMs have failed to start on a node. Return those on which it is still working there.
+def stop_all(params: Object, check_mode: bool) -> Object:
+    """Return the result of the step vms_stopped."""
 
-    Otherwise, a VM whose second node boots a few minutes late would stay off until its failures expire.
-    """
-    shown = cli.monitor()
-    failed = {one.get("op_key") for one in shown.iterfind(f"failures/failure[@node='{node}']")}
-    resources, later = cli.resources(shown), set()
-    for vm in sorted(vms):
-        name = resource_id(vm)
-        if name not in resources or node not in resources[name]["nodes"]:
-            if f"{name}_start_0" in failed:
-                cli.ask_pacemaker("crm_resource", "--cleanup", "--resource", name, "--node", node, "--operation=start")
-        elif resources[name]["pending"] or resources[name]["failed"]:
-            later.add(vm)
-    return later
+    def change(table: Table) -> None:
+        table.stopped = params["stopped"]
+
+    with stored.opened() as store:
+        differs = stored.read(store).stopped != params["stopped"]
+        if differs and not check_mode:
+            stored.order(change)
+    return {"changed": differs}

@@ -13,7 +13,7 @@ from dataclasses import asdict, dataclass
 
 from ...base.applying import Applied, apply
 from ...engines.libvirt.spec import SHUTDOWN_TIMEOUT
-from ..pacemaker.power import PoweredVms
+from .powered_vms import PoweredVms
 
 
 @dataclass(frozen=True)

@@ -12,11 +12,10 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 
 from ...base.resource import Object
-from ...base.units import MIB
+from ...base.units import MIB, parse_size
+from ...engines.libvirt.options import overhead
 from ..capacity.model import Size
-from ..pacemaker import cli, moves
-from ..pacemaker.capacity import Capacity
-from ..pacemaker.cib_vms import mebibytes
+from .view import read_view
 
 
 @dataclass(frozen=True)
@@ -29,14 +28,11 @@ class Room:
 
 def read_rooms(nodes: Iterable[str]) -> dict[str, Room]:
     """Ask the cluster once about some nodes."""
-    cib, shown = cli.configuration(), cli.monitor()
-    capacity, known, found = Capacity(cib, moves.vms(cli.resources(shown))), cli.nodes(shown), {}
-    for name in nodes:
-        state = known.get(name, {})
-        found[name] = Room(capacity.free(name), "" if moves.takes_vms(state) else moves.why_unusable(state))
-    return found
+    view = read_view()
+    return {name: Room(view.placer.free[name], view.obstacle(name)) for name in nodes}
 
 
 def needed_by(spec: Object) -> Size:
     """Return what a VM with these options of the module vm would take of its node."""
-    return Size(mebibytes(spec) * MIB, spec["vcpus"])
+    memory = parse_size(spec["memory"]) + overhead(len(spec.get("disks") or ()))
+    return Size(-(-memory // MIB) * MIB, spec["vcpus"])

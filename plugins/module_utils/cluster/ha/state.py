@@ -12,7 +12,10 @@ import os
 from dataclasses import dataclass
 
 from ...base.resource import Object
-from ..pacemaker import cli, moves, progress
+from ..pacemaker import cli
+from ..pacemaker.cib import vm_of
+from . import progress
+from .view import last_failure, read_table, read_view
 
 STOPPED = "stopped"
 
@@ -58,39 +61,29 @@ def is_installed() -> bool:
 
 
 def is_managed(vm: str) -> bool:
-    """Whether a VM is highly available. Unlike the state, this never lags behind its creation or removal."""
-    return bool(moves.existing(cli.configuration(), [vm]))
+    """Whether a VM is highly available."""
+    return vm in read_table().vms
 
 
 def _vm(resource: Object) -> ManagedVm:
     turning = resource["pending"].lower() if resource["pending"] in ("Starting", "Stopping") else ""
     is_wanted = resource["target_role"] != "Stopped"
-    return ManagedVm(moves.running_on(resource), progress.place_of(resource), is_wanted, turning)
-
-
-def _node(shown: Object) -> Node:
-    obstacle = "" if moves.takes_vms(shown) else moves.why_unusable(shown)
-    return Node(bool(shown.get("online")), bool(shown.get("unclean")), obstacle)
+    return ManagedVm(next(iter(resource["nodes"]), None), progress.place_of(resource), is_wanted, turning)
 
 
 def read_state() -> State:
     """Ask the cluster once. Raise NotInstalled if this node lacks its tools."""
-    shown = cli.monitor()
-    nodes = {name: _node(one) for name, one in cli.nodes(shown).items()}
-    return State(vms_in({"resources": cli.resources(shown)}), nodes)
+    view = read_view()
+    nodes = {name: Node(one["online"], one["unclean"], view.obstacle(name)) for name, one in view.nodes.items()}
+    return State({name: _vm(one) for name, one in view.vms.items()}, nodes)
 
 
 def vms_in(report: Object) -> dict[str, ManagedVm]:
     """Return the VMs in what the module ha_info reports; none if the report is empty. Pure."""
-    return {name: _vm(one) for name, one in moves.vms(report.get("resources", {})).items()}
-
-
-def missing_in(report: Object) -> dict[str, str]:
-    """Return a sentence for each VM in such a report that should run, but doesn't. Pure."""
-    return progress.missing_vms(moves.vms(report["resources"]), report["failures"])
+    return {vm: _vm(one) for name, one in report.get("resources", {}).items() if (vm := vm_of(name))}
 
 
 def failures_since(since: float, vm: str | None = None) -> list[str]:
-    """Return a sentence for each start, stop or move that has failed since a time; of one VM, or of all."""
-    found = progress.failed(cli.query(), int(since))
-    return list(dict.fromkeys(progress.sentence(name, one) for name, one in found if vm in (None, name)))
+    """Return a sentence for each VM that has crashed, or failed to start, since a time; of one VM, or of all."""
+    found = ((name, one) for name, one in sorted(read_table().vms.items()) if vm in (None, name) and one.failures)
+    return [f"{name} has failed {last_failure(one)}" for name, one in found if one.failures[-1].time >= since]

@@ -87,7 +87,6 @@ CODES = {
     "misplaced": Kind(WARNING, "vms/placement"),
     "stuck": Kind(WARNING, "vms/migrate#when-a-migration-fails"),
     "lock": Kind(WARNING, "recovery/availability#see-and-change-it"),
-    "held": Kind(NOTICE, BY_HAND),
     "interrupted": Kind(ERROR, "recovery/interrupted"),
     "undeclared": Kind(NOTICE, "vms/virtual-machines"),
     "selftest": Kind(NOTICE, "maintenance/selftest#after-an-interruption", ""),

@@ -12,8 +12,8 @@ from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 
 from ...base.problem import Problem
 from ...base.resource import Object
-from ..pacemaker.cib import BMC, SERVICE, resource_id, vm_of
-from ..pacemaker.progress import runs
+from ..ha.progress import runs
+from ..pacemaker.cib import BMC, SERVICE, VMS, resource_id, vm_of
 from .codes import problem
 
 CLEAN = "see 'crm_mon -1'; 'crm_resource --cleanup' clears it"
@@ -34,10 +34,16 @@ def ha_problems(plan: Object, ha: Object, vms: Mapping[str, Object]) -> Iterator
     down = {name for name, node in ha["nodes"].items() if not node["online"] and not node["unclean"]}
     excused = {f"{BMC}{name}" for name in down.difference(members)}
     for name, failure in sorted(ha["failures"].items()):
-        if name not in excused and fails(ha["resources"].get(name)):
-            yield problem("resource", f"{name} failed: {failure}; {CLEAN}.", vm_of(name) or name)
+        if name in excused or not fails(ha["resources"].get(name)):
+            continue
+        if vm := vm_of(name):
+            yield problem("resource", f"{vm} has failed {failure}; remove the cause, and start it.", vm)
+        elif not name.startswith(VMS):
+            yield problem("resource", f"{name} failed: {failure}; {CLEAN}.", name)
+    yield from service_problems(ha)
     yield from (problem("stuck", text) for text in ha.get("stuck", ()))
-    yield from resource_problems(ha, vms)
+    if ha.get("vms_known", True):
+        yield from resource_problems(ha, vms)
     for lock in ha["stale_locks"]:
         vm = lock["vm"]
         text = f"The disk {lock['image']} is locked by {lock['owner']}, where {vm} does not run; restart {vm}."
@@ -50,6 +56,14 @@ def fails(resource: Object | None) -> bool:
         return False
     wanted = resource.get("target_role", "Started")
     return bool(resource["role"] != wanted or resource.get("blocked") or resource.get("failed"))
+
+
+def service_problems(ha: Object) -> Iterator[Problem]:
+    """Nodes whose resource has failed, although they are not just letting go of their VMs."""
+    for name, node in sorted(ha["nodes"].items()):
+        if node.get("failed") and node["online"] and not (node["standby"] or node.get("shutdown")):
+            text = f"{name} neither starts nor watches VMs; see 'systemctl status cairn-migrate' there."
+            yield problem("resource", text, name)
 
 
 def quorum_problems(ha: Object) -> Iterator[Problem]:
@@ -72,11 +86,9 @@ def maintenance_problems(ha: Object) -> Iterator[Problem]:
 
 
 def migration_problems(ha: Object) -> Iterator[Problem]:
-    """Why the schedule migrates no more VMs, and the VMs that somebody has moved or banned by hand."""
+    """Why the schedule migrates no more VMs."""
     if ha.get("halted"):
         yield problem("schedule", ha["halted"])
-    for vm, why in ha.get("held", {}).items():
-        yield problem("held", f"{vm}: {why}.", vm)
 
 
 def member_problems(
@@ -162,21 +174,20 @@ def gateway_problems(gateways: Iterable[str], resources: Mapping[str, Object]) -
             yield problem("gateway", text, kind)
 
 
-def not_started(name: str, role: str, failures: Mapping[str, str]) -> Problem:
-    """A VM that Pacemaker should run, and doesn't."""
-    short = f"{name} is off, but should run: {failures.get(resource_id(name), 'no node can take it')}."
-    return problem("off", f"{name} is {role} in Pacemaker, but should be Started.", name, short=short)
+def not_started(name: str, why: str) -> Problem:
+    """A highly available VM that should run, and doesn't."""
+    return problem("off", f"{name} is off, but should run: {why}.", name)
 
 
 def resource_problems(ha: Object, vms: Mapping[str, Object]) -> Iterator[Problem]:
-    """VMs that Pacemaker does not run as planned."""
+    """VMs that the cluster does not run as planned."""
     for name, vm in sorted(vms.items()):
         if not vm["ha"] or vm["state"] == "absent":
             continue
         now = ha["resources"].get(resource_id(name))
         if now is None:
-            yield problem("resource", f"Pacemaker has no resource for {name}; run site.yml.", name)
+            yield problem("resource", f"{name} is not highly available yet; run site.yml.", name)
         elif vm["power"] != "stopped" and not runs(now):
-            yield not_started(name, "FAILED" if now.get("failed") else now["role"], ha["failures"])
+            yield not_started(name, ha.get("off", {}).get(name, "it was switched off"))
         elif outside := sorted(set(now["nodes"]) - set(vm["nodes"])):
             yield problem("misplaced", f"{name} is on {', '.join(outside)}, where it may not run.", name)

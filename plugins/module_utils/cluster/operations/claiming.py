@@ -21,7 +21,7 @@ from .conflicts import Operation, covers
 
 # The run whose inventory the resources of this process carry out, if there is one.
 WISH: ContextVar[stamps.Wish | None] = ContextVar("wish", default=None)
-# The only VMs that a task changes. Resources get others for their constraints alone.
+# The only VMs that a task changes.
 ONLY: ContextVar[Collection[str] | None] = ContextVar("only", default=None)
 # Whether one of these resources has begun to change a VM.
 TOUCHED: ContextVar[bool] = ContextVar("touched", default=False)
@@ -149,19 +149,13 @@ class ClaimsChanged(Claiming):
                 return False
             newer = stamps.stamp(store, wish, stamps.SETTINGS, vms)
             switched = stamps.stamp(store, wish, stamps.POWER, powered.keys() - newer.keys())
-            # A task runs beside others, whose changes its inventory may have.
-            others = stamps.newer(store, wish, stamps.SETTINGS, self.neighbours(vms) if only is None else ())
         say_spared(newer)
         say_spared(switched, "The power of {}")
-        self.newer |= newer.keys() | others.keys()
+        self.newer |= newer.keys()
         self.spared |= {self.identity(item) for item in self.wanted if self.vm_of(item) in self.newer}
         for name in switched:
             powered[name] |= {"power": None, "autostart": None}
         return bool(switched) or len(self.newer) > known
-
-    def neighbours(self, vms: set[str]) -> set[str]:
-        """Return the other VMs that a change of these concerns."""
-        return set()
 
 
 class PartOfVms(ClaimsChanged):

@@ -17,36 +17,40 @@ from xml.etree.ElementTree import Element, SubElement
 from ...base.resource import ResourceError
 
 Wanted = list[tuple[str, Element]]
-# The prefix of the IDs of VMs' resources.
+# How the name of a VM begins among the resources that ha_info lists.
 VM = "vm-"
+# The prefix of the ID of the resource that stands for all VMs of a node.
+VMS = "vms-"
 # Likewise for the fence device of a node's BMC, and for a service of the storage.
 BMC, SERVICE = "fence-bmc-", "service-"
 ALWAYS = "INFINITY"
-TEMPLATE = "cairn-vm"
 PROPERTIES = "cairn-properties"
 # Left by an interrupted destroy.yml; Pacemaker would no longer move or restart anything.
 DESTROY = "cairn-destroy"
 REMOTE = "cairn-remote"
 # The attribute of a node that runs no VMs.
 WITNESS = "cairn-witness"
-# The attributes of a node that takes no VMs, and of one that is on its way there; see cib_migrations.py.
-STANDBY, DRAINING = "standby", "cairn-draining"
+STANDBY = "standby"
 # The MiB by which the kernel's count of a node's memory may differ from one look to the next.
 MEMORY_DRIFT = 16
-# The last kind is left over from a power failure, see programs/agent/power.py, and has long expired.
-CLUSTER_CONSTRAINTS = ("cairn-off-", "cairn-asleep-", "cairn-there-", "cairn-power-", "cairn-connection-")
-# Prefixes of the IDs of constraints that last only while a node is drained or a VM moves; see moves.py.
-MOVE_CONSTRAINTS = ("drained-", "moved-", "asked-")
-VM_CONSTRAINTS = tuple(
-    f"cairn-{kind}-"
-    for kind in ("nodes", "disks", "pair", "prefer", "apart", "domain", "together", "order", "cpu", "place")
+# "power" is left over from a power failure, see programs/agent/power.py, and has long expired.
+CLUSTER_CONSTRAINTS = tuple(f"cairn-{kind}-" for kind in ("off", "asleep", "power", "connection", "home", "away"))
+# What the releases 1.x had for VMs, beside their resources; see ha/changeover.py.
+FORMER_TEMPLATE = "cairn-vm"
+FORMER_CONSTRAINTS = (
+    *(f"cairn-{kind}-" for kind in ("nodes", "disks", "pair", "prefer", "apart", "domain", "together", "order")),
+    *(f"cairn-{kind}" for kind in ("cpu-", "place-", "stale-", "owner-", "there-", "stopped")),
+    *("drained-", "moved-", "asked-"),
 )
-# Likewise for those that follow the copies of a VM in a mirrored pool, and not the inventory; see pairs.py.
-COPY_CONSTRAINTS = ("cairn-stale-", "cairn-owner-")
+
+
+def node_resource(node: str) -> str:
+    """Return the ID of the resource that stands for the VMs of a node."""
+    return f"{VMS}{node}"
 
 
 def resource_id(vm: str) -> str:
-    """Return the ID of a VM's resource."""
+    """Return the name of a VM among resources."""
     return f"{VM}{vm}"
 
 
@@ -109,12 +113,14 @@ def fence_levels(cib: Element) -> dict[str, list[list[str]]]:
 def cluster_ids(cib: Element) -> set[str]:
     """Return the IDs in a CIB that `cib_cluster.cluster_elements` created."""
     levels = cib.iterfind("configuration/fencing-topology/fencing-level")
-    found = {PROPERTIES, TEMPLATE} | {one.get("id", "") for one in levels if one.get("id", "").startswith("cairn-")}
+    found = {PROPERTIES} | {one.get("id", "") for one in levels if one.get("id", "").startswith("cairn-")}
     if cib.find(f"configuration/crm_config/cluster_property_set[@id='{DESTROY}']") is not None:
         found.add(DESTROY)
     for primitive in cib.iterfind("configuration/resources/primitive"):
         name, remote = primitive.get("id", ""), primitive.find("instance_attributes")
         if primitive.get("class") == "stonith" and name.startswith(("fence-bmc-", "fence-storage", "watchdog")):
+            found.add(name)
+        if (primitive.get("provider"), primitive.get("type")) == ("cairn", "vms"):
             found.add(name)
         if primitive.get("type") == "remote" and remote is not None and remote.get("id", "").startswith(REMOTE):
             found.add(name)
@@ -132,9 +138,6 @@ def merge(cib: Element, wanted: Wanted, ours: Iterable[str]) -> Element:
     if configuration is None:
         raise ResourceError("The CIB has no configuration; see 'cibadmin --query' on the node.")
     lost = set(ours) - {element.get("id", "") for _section, element in wanted}
-    # The CIB is invalid with a location for a resource that is gone, such as the record of a drain.
-    dangling = [one.get("id", "") for one in configuration.iterfind("constraints/*") if one.get("rsc") in lost]
-    lost.update(identity for identity in dangling if identity.startswith((*MOVE_CONSTRAINTS, *COPY_CONSTRAINTS)))
     for section in configuration:
         if section.tag != "nodes":
             for element in [child for child in section if child.get("id") in lost]:

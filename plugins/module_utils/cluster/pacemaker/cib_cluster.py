@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The cluster's part of the CIB: properties, fencing, the nodes' capacity, and the template of all VMs. Pure.
+"""The cluster's part of the CIB: properties, fencing, the nodes' capacity, and a resource for the VMs of each. Pure.
 
 Private to the collection.
 """
@@ -14,15 +14,10 @@ from itertools import cycle
 from xml.etree.ElementTree import Element, SubElement
 
 from ...base.resource import Object
-from ...engines.libvirt.spec import SHUTDOWN_TIMEOUT
-from .cib import PROPERTIES, TEMPLATE, VM, WITNESS, Wanted, ident, nvpairs, operations
-from .cib_power import STOP_MARGIN
+from .cib import ALWAYS, PROPERTIES, WITNESS, Wanted, ident, node_resource, nvpairs, operations
 
-# A running VM is not moved to a preferred node (PREFERENCE), nor when a lost node is back. It is moved, live, away from
-# a VM that it should be apart from, and to one that it should be together with.
+# A service stays where it is when a lost node is back.
 STICKINESS = 10_000
-# The score of every node that is up, see `there()`: more than a preference.
-THERE = 10_000
 # Pacemaker forgets a failure after this long without another one.
 FAILURE_TIMEOUT = "10min"
 DOMAIN = "cairn-domain"
@@ -32,33 +27,30 @@ SLEEP_HOURS, BALANCE = "cairn-sleep-hours", "cairn-balance"
 SURVIVE = "cairn-survive"
 # Seconds for one attempt with all devices of a level, without the wait for a watchdog.
 FENCING_TIMEOUT = 60
-START_SECONDS = 120
 
 
 def properties(ha: Object) -> dict[str, object]:
     """Return the cluster's properties (man 7 pacemaker-schedulerd, pacemaker-controld, pacemaker-based).
 
-    A VM that fails twice on one node within ten minutes is started elsewhere; see the template. Pacemaker sets
-    have-watchdog itself.
+    Pacemaker sets have-watchdog itself.
     """
     found: dict[str, object] = {
         "stonith-enabled": str(ha["fencing"]).lower(),
         # An isolated node can't know whether it was fenced; guard.py finds out, and kills guests that run elsewhere.
         "no-quorum-policy": "freeze",
         "placement-strategy": "balanced",
+        # The nodes' services read it.
         "migration-limit": ha["migrations"],
         "cluster-ipc-limit": ha["ipc_limit"],
         "start-failure-is-fatal": "false",
         # TimeoutStopSec in the role ha is longer.
         "shutdown-escalation": f"{ha['shutdown_minutes']}min",
-        # From a load of 80 % on, Pacemaker would start the VMs of a lost node one by one, just when nodes are busiest.
+        # From a load of 80 % on, Pacemaker would take its steps after a loss one by one, just when nodes are busiest.
         "load-threshold": "1000%",
-        # Without a delay, a new coordinator reads the whole CIB once for each VM on each node. With 200 VMs it times
-        # out and exits, and so does the next one (abort_transition_graph in Pacemaker's controld_te_utils.c).
-        # And if the controller still has writes of the CIB under way when it plans, as after the loss of a node, it
+        # If the controller still has writes of the CIB under way when it plans, as after the loss of a node, it
         # sleeps for a second (do_pe_invoke_callback in controld_schedulerd.c).
         "transition-delay": "100ms",
-        # Each transition counts as an error while a VM is held, and by default all their inputs are kept.
+        # Each transition counts as an error while a node is being emptied, and by default all their inputs are kept.
         "pe-error-series-max": 1000,
     }
     if ha.get("survive") == "domain":
@@ -76,29 +68,28 @@ def properties(ha: Object) -> dict[str, object]:
     return found
 
 
-def template(start_seconds: int = START_SECONDS) -> Element:
-    """Return the template that all VMs copy. Its settings are not in rsc_defaults, which other resources share."""
-    found = Element("template", {"id": TEMPLATE, "class": "ocf", "provider": "cairn", "type": "vm"})
-    meta = {
-        "allow-migrate": "true",
-        "resource-stickiness": STICKINESS,
-        "migration-threshold": 2,
-        "failure-timeout": FAILURE_TIMEOUT,
-    }
-    found.append(nvpairs("meta_attributes", "meta", "template", meta))
-    ops = operations(
-        "template",
-        {"name": "start", "timeout": f"{start_seconds}s"},
-        {"name": "stop", "timeout": f"{SHUTDOWN_TIMEOUT + STOP_MARGIN}s"},
-        {"name": "monitor", "interval": "10s", "timeout": "60s", "on-fail": "restart"},
-        # There is a probe for each VM on each node, and recording its beginning would double the changes of the CIB.
-        {"id": ident("op.probe", "template"), "name": "monitor", "timeout": "60s", "record-pending": "false"},
-        # Neither copies anything; see cib_migrations.py. The timeout is for nodes with the agent of an older release.
-        {"name": "migrate_to", "timeout": "1800s", "on-fail": "block"},
-        {"name": "migrate_from", "timeout": "120s"},
+def vms_of(name: str) -> Wanted:
+    """Return the resource that stands for the VMs of a node, with its constraints; see programs/vms/agent.py.
+
+    It runs at home whenever it can, and otherwise on a member. Pacemaker only starts it there when the node is fenced,
+    or has stopped it. A stop fails while the node has guests, and then must not get the node fenced.
+    """
+    own = node_resource(name)
+    found = Element("primitive", {"id": own, "class": "ocf", "provider": "cairn", "type": "vms"})
+    # No failure-timeout: a stop that has failed must never be forgotten. The nodes' services clear the failures.
+    found.append(nvpairs("meta_attributes", "meta", own, {"resource-stickiness": 1, "migration-threshold": 3}))
+    ops = (
+        {"name": "start", "timeout": "30s"},
+        {"name": "stop", "timeout": "60s", "on-fail": "block"},
+        {"name": "monitor", "interval": "10s", "timeout": "60s"},
     )
-    found.append(ops)
-    return found
+    found.append(operations(own, *ops))
+    where = {"rsc": own, "resource-discovery": "exclusive"}
+    home = Element("rsc_location", where, id=ident("home", name), node=name, score=ALWAYS)
+    away = Element("rsc_location", where, id=ident("away", name))
+    rule = SubElement(away, "rule", id=ident("away.rule", name), score="0")
+    SubElement(rule, "expression", id=ident("away.kind", name), attribute="#kind", operation="eq", value="cluster")
+    return [("resources", found), ("constraints", home), ("constraints", away)]
 
 
 def fence_device(device: Object) -> Element:
@@ -169,25 +160,6 @@ def not_there(device: Object) -> Iterator[Element]:
         yield Element("rsc_location", {"id": ident(f"off-{device['id']}", name), **attributes})
 
 
-def there() -> Element:
-    """Give all nodes that are up the same score, so that Pacemaker places running VMs before those of a lost node.
-
-    Pacemaker places resources in the order of their scores on the node where they last ran, so VMs of a lost node could
-    otherwise displace running ones. Each member has the transient attribute #feature-set while it is up
-    (daemons/controld/controld_join_client.c); remote nodes have none.
-
-    A lost remote node keeps the score. Its VMs lose the tie, unless vm_prefer adds to theirs. An attribute of our own
-    would not help: it is only erased when the connection has stopped (controld_remote_ra.c), after the decision.
-    """
-    found = Element("rsc_location", {"id": ident("there", "vm"), "rsc-pattern": f"^{VM}"})
-    rule = SubElement(found, "rule", {"id": ident("there", "rule"), "score": str(THERE), "boolean-op": "or"})
-    member = {"id": ident("there", "member"), "attribute": "#feature-set", "operation": "defined"}
-    remotes = {"id": ident("there", "remote"), "attribute": "#kind", "operation": "eq", "value": "remote"}
-    for expression in (member, remotes):
-        SubElement(rule, "expression", expression)
-    return found
-
-
 def cluster_elements(ha: Object) -> Wanted:
     """Return all elements, as pairs of section and element, for the plan's `ha`."""
     crm_config = Element("cluster_property_set", id=PROPERTIES)
@@ -195,10 +167,9 @@ def cluster_elements(ha: Object) -> Wanted:
         SubElement(crm_config, "nvpair", id=ident(f"property.{name}", "cluster"), name=name, value=str(value))
     found: Wanted = [("crm_config", crm_config)]
     found += [("nodes", node(member, ha)) for member in ha["members"]]
-    found.append(("resources", template(ha.get("start_timeout", START_SECONDS))))
     found += [("resources", fence_device(device)) for device in ha["devices"]]
     found += [("resources", remote_connection(one, ha["remote_timeout"])) for one in ha["members"] if one["remote"]]
-    found.append(("constraints", there()))
+    found += [one for member in ha["members"] for one in vms_of(member["name"])]
     found += [("constraints", one) for one in connection_homes(ha)]
     found += [("constraints", one) for device in ha["devices"] for one in not_there(device)]
     found += [("fencing-topology", level) for level in topology(ha)]

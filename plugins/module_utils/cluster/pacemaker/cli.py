@@ -20,18 +20,18 @@ from xml.etree import ElementTree as ET
 from ...base import basics
 from ...base.command import CommandFailed, run, wait
 from ...base.resource import NotInstalled, Object, ResourceError
-from .cib import DRAINING, WITNESS, resource_id, vm_of
+from .cib import WITNESS
 
 SECONDS = 60
-# The time of a simulation grows with VMs times nodes; see `make bench-scheduler`.
-SIMULATION_SECONDS = 1800
 AMEND_ATTEMPTS = 3
+# The exit code of cibadmin for something that doesn't exist.
+NO_SUCH = 105
 SETTINGS = str(basics.SETTINGS)
 
 
 def ask_pacemaker(*command: str, expected: tuple[int, ...] = (0,)) -> str:
     """Run one of Pacemaker's tools, and return its output."""
-    return run(*command, seconds=SIMULATION_SECONDS if command[0] == "crm_simulate" else SECONDS, expected=expected)
+    return run(*command, seconds=SECONDS, expected=expected)
 
 
 def query(*options: str) -> ET.Element:
@@ -42,10 +42,27 @@ def query(*options: str) -> ET.Element:
 
 
 def configuration() -> ET.Element:
-    """Return the CIB without its status, which grows with VMs times nodes."""
+    """Return the CIB without its status."""
     found = query("--no-children")
     found.append(query("--scope", "configuration"))
     return found
+
+
+def sections(*names: str) -> ET.Element:
+    """Return a CIB with only two or more sections of the configuration, which is much smaller."""
+    found = ET.Element("cib")
+    ET.SubElement(found, "configuration").extend(
+        query("--xpath", "|".join(f"/cib/configuration/{one}" for one in names))
+    )
+    return found
+
+
+def find(path: str) -> list[ET.Element]:
+    """Return the elements of the CIB that an XPath selects."""
+    if not (answer := ask_pacemaker("cibadmin", "--query", "--xpath", path, expected=(0, NO_SUCH)).strip()):
+        return []
+    found = ET.fromstring(answer)
+    return list(found) if found.tag == "xpath-query" else [found]
 
 
 def is_ready(cib: ET.Element) -> bool:
@@ -91,7 +108,7 @@ def patch(before: ET.Element, after: ET.Element) -> None:
 
 
 def amend(change: Callable[[ET.Element], ET.Element]) -> None:
-    """Change the CIB as it is now. If somebody else's change makes that fail, such as a VM's removal, begin again."""
+    """Change the CIB as it is now. If somebody else's change makes that fail, begin again."""
     for attempts_left in reversed(range(AMEND_ATTEMPTS)):
         before = query()
         try:
@@ -121,12 +138,6 @@ def is_idle(shown: ET.Element) -> bool:
     return rests(current.get("name", ""))
 
 
-def coordinator() -> str:
-    """Return the name of Pacemaker's DC."""
-    answer = ET.fromstring(ask_pacemaker("crmadmin", "--dc_lookup", "--output-as=xml"))
-    return next((one.get("node_name", "") for one in answer.iter("dc")), "")
-
-
 def rests(node: str) -> bool:
     """Whether a node answers, is the coordinator, and neither plans nor waits for an action."""
     try:
@@ -134,30 +145,6 @@ def rests(node: str) -> bool:
     except ResourceError:
         return False
     return any(one.get("state") == "S_IDLE" for one in ET.fromstring(answer).iter())
-
-
-def simulate(cib: ET.Element) -> ET.Element:
-    """Return nodes and resources as crm_mon would show them after all that Pacemaker would do with a CIB."""
-    with tempfile.TemporaryDirectory(prefix="cairn-") as directory:
-        name = os.path.join(directory, "cib")
-        ET.ElementTree(cib).write(name, encoding="utf-8")
-        options = ("--simulate", "--xml-file", name, "--output-as=xml")
-        answer = ET.fromstring(ask_pacemaker("crm_simulate", *options))
-    shown = answer.find("revised_cluster_status")
-    if shown is None:
-        raise ResourceError("crm_simulate does not report where VMs would run; install Pacemaker 2.1 or later.")
-    return shown
-
-
-def transition(cib: ET.Element) -> tuple[dict[str, tuple[str, str]], ET.Element]:
-    """Return what Pacemaker would do with a CIB, as action and target node by resource, and the CIB afterwards."""
-    with tempfile.TemporaryDirectory(prefix="cairn-") as directory:
-        name, after = os.path.join(directory, "cib"), os.path.join(directory, "after")
-        ET.ElementTree(cib).write(name, encoding="utf-8")
-        options = ("--simulate", "--xml-file", name, "--save-output", after, "--output-as=xml")
-        actions = ET.fromstring(ask_pacemaker("crm_simulate", *options)).iterfind("actions/rsc_action")
-        found = {one.get("resource", ""): (one.get("action", ""), one.get("dest", "")) for one in actions}
-        return found, ET.parse(after).getroot()
 
 
 def _ignored(shown: ET.Element) -> dict[str, bool]:
@@ -171,20 +158,9 @@ def _ignored(shown: ET.Element) -> dict[str, bool]:
     return found
 
 
-def held_vms(shown: ET.Element) -> dict[str, str]:
-    """Return the VMs whose move the agent has declined, each with its node; see cib_migrations.py."""
-    blocked = {one.get("id") for one in shown.iterfind("resources//resource[@blocked='true']")}
-    return {
-        vm: one.get("node", "")
-        for one in shown.iterfind("failures/failure[@task='migrate_to']")
-        if (name := one.get("op_key", "").removesuffix("_migrate_to_0")) in blocked and (vm := vm_of(name))
-    }
-
-
 def resources(shown: ET.Element) -> dict[str, Object]:
     """Return the resources by ID: agent, current and target role, nodes, and whether Pacemaker has given up (blocked),
-    has yet to recover from a failure (failed), or is working on it (pending). A dead BMC counts as stopped, and a
-    held VM as running on its node, which it does.
+    has yet to recover from a failure (failed), or is working on it (pending). A dead BMC counts as stopped.
     """
     found: dict[str, Object] = {
         one.get("id", ""): {
@@ -207,24 +183,17 @@ def resources(shown: ET.Element) -> dict[str, Object]:
                 path = f"node_attributes/node[@name='{node}']/attribute[@name='cairn-certificate-{name}']"
                 if (attribute := shown.find(path)) is not None:
                     found[name]["certificate"] = attribute.get("value")
-    for vm, node in held_vms(shown).items():
-        found[resource_id(vm)] |= {"role": "Started", "nodes": [node], "blocked": False, "failed": False}
     return found
 
 
 def nodes(shown: ET.Element) -> dict[str, Object]:
-    """Return the nodes by name, with `online`, `standby`, `maintenance`, `unclean` and so on, and `witness`.
-
-    A node that is draining takes no VMs either, so it counts as in standby.
-    """
+    """Return the nodes by name, with `online`, `standby`, `maintenance`, `unclean` and so on, and `witness`."""
     found = {
         node.get("name", ""): {key: value == "true" for key, value in node.items() if value in {"true", "false"}}
         for node in shown.iterfind("nodes/node")
     }
     for node in shown.iterfind(f"node_attributes/node/attribute[@name='{WITNESS}']/.."):
         found[node.get("name", "")]["witness"] = True
-    for node in shown.iterfind(f"node_attributes/node/attribute[@name='{DRAINING}']/.."):
-        found[node.get("name", "")]["standby"] = True
     return found
 
 
@@ -241,16 +210,12 @@ def last_fenced(shown: ET.Element) -> dict[str, str]:
 
 
 def latest_failures(shown: ET.Element) -> dict[str, str]:
-    """Return the latest failure of each resource, in Pacemaker's words; but not of a BMC that answers again,
-    and not the move of a held VM.
-    """
-    held = {f"{resource_id(vm)}_migrate_to_0" for vm in held_vms(shown)}
+    """Return the latest failure of each resource, in Pacemaker's words; but not of a BMC that answers again."""
     # crm_mon escapes a reason twice.
     found = {
         failure.get("op_key", "").rsplit("_", 2)[0]: f"{failure.get('task')} on {failure.get('node')}: "
         f"{html.unescape(failure.get('exitreason', '')) or failure.get('exitstatus')}"
         for failure in shown.iterfind("failures/failure")
-        if failure.get("op_key") not in held
     }
     works = _ignored(shown)
     return {name: text for name, text in found.items() if not works.get(name)}

@@ -11,6 +11,7 @@ from __future__ import annotations
 import json
 import os
 import re
+from contextlib import suppress
 from pathlib import Path
 from xml.etree import ElementTree as ET
 
@@ -20,7 +21,7 @@ from ...base.resource import Object
 from ...engines.node import causes
 from ...engines.node.system import read_text, softdog, watchdogs
 from . import sleep
-from .cib import BMC, VM
+from .cib import BMC, CLUSTER_CONSTRAINTS, FORMER_CONSTRAINTS, FORMER_TEMPLATE, vm_of
 
 ROOT = Path("/")
 # The cluster's name in the configuration that Debian's package installs.
@@ -30,6 +31,13 @@ SERVICES = ("corosync.service", "cairn-guard.service", "pacemaker.service", "pac
 UNITS = ("usr/lib/systemd/system", "etc/systemd/system")
 # The limit of ha_watchdog_timeout.
 LONGEST_WATCHDOG_SECONDS = 300
+CIB = "var/lib/pacemaker/cib/cib.xml"
+# What takes the place of a constraint on a VM.
+INSTEAD = {
+    "rsc_location": "vm_nodes or vm_prefer",
+    "rsc_colocation": "vm_apart or vm_together",
+    "rsc_order": "vm_start_after",
+}
 
 
 def corosync_nodes(text: str) -> dict[str, dict[str, str]]:
@@ -119,17 +127,9 @@ def remote_runs(root: Path) -> bool:
     return any(read_text(path).strip() == "pacemaker-remot" for path in root.glob("proc/[0-9]*/comm"))
 
 
-def _ipc_buffer(root: Path) -> int | None:
-    """Return the size of the largest message that this member's Pacemaker was started with; None if it is unknown."""
-    for process in read_text(root / "sys/fs/cgroup/system.slice/pacemaker.service/cgroup.procs").split():
-        if found := re.search(r"PCMK_ipc_buffer=(\d+)", read_text(root / "proc" / process / "environ")):
-            return int(found[1])
-    return None
-
-
 def redfish_devices(root: Path) -> dict[str, dict[str, str]]:
     """Return the parameters of each node's fence device for Redfish, from the CIB on disk: Pacemaker may be stopped."""
-    text = read_text(root / "var/lib/pacemaker/cib/cib.xml")
+    text = read_text(root / CIB)
     if 'value="redfish"' not in text:
         return {}
     found = {
@@ -141,12 +141,39 @@ def redfish_devices(root: Path) -> dict[str, dict[str, str]]:
     return {name: device for name, device in found.items() if device.get("protocol") == "redfish"}
 
 
+def foreign_constraints(cib: ET.Element) -> list[str]:
+    """Return a sentence for each element of somebody's own that refers to the VMs of a release 1.x. Pure."""
+    resources = cib.iterfind("configuration/resources//primitive")
+    vms = {
+        one.get("id", "")
+        for one in resources
+        if one.get("provider") == "cairn" or one.get("template") == FORMER_TEMPLATE
+    }
+    vms = set(filter(vm_of, vms))
+    nested = [one for one in cib.iterfind("configuration/resources/*") if one.tag not in ("primitive", "template")]
+    found = []
+    for one in (*cib.iterfind("configuration/constraints/*"), *cib.iterfind("configuration/tags/*"), *nested):
+        values = {value for part in one.iter() for value in part.attrib.values()}
+        named = vms if FORMER_TEMPLATE in values else vms & values
+        if pattern := one.get("rsc-pattern", ""):
+            with suppress(re.error):
+                named = {vm for vm in vms if bool(re.search(pattern.removeprefix("!"), vm)) != pattern.startswith("!")}
+        if named and not (name := one.get("id", "")).startswith((*FORMER_CONSTRAINTS, *CLUSTER_CONSTRAINTS)):
+            instead = f"say it with {INSTEAD[one.tag]}" if one.tag in INSTEAD else "take the VMs out of it"
+            found.append(
+                f"{name} in Pacemaker refers to {', '.join(sorted(named)[:3])}, but VMs are no longer resources of "
+                f"Pacemaker; {instead}, or delete it: cibadmin --delete --xml-text '<{one.tag} id=\"{name}\"/>'"
+            )
+    return found
+
+
 def report(root: Path = ROOT) -> Object:
     """Return the nodes known here, the daemons running here, the installed services, and the watchdogs.
 
     `running` is Corosync, `remote` the daemon that a remote node has instead. `watchdog_timeout` is the one in effect.
     """
     text, written, shown = read_text(root / "etc/corosync/corosync.conf"), settings(root), _status(root)
+    cib = read_text(root / CIB)
     return {
         "nodes": corosync(text),
         "links": corosync_links(text),
@@ -154,8 +181,7 @@ def report(root: Path = ROOT) -> Object:
         "pool": written.get("pool"),
         "peers": peers(shown),
         "redfish": redfish_devices(root),
-        "vm_count": sum(one.get("id", "").startswith(VM) for one in shown.iterfind("resources/resource")),
-        "ipc_buffer": _ipc_buffer(root),
+        "foreign_constraints": foreign_constraints(ET.fromstring(cib)) if f'"{FORMER_TEMPLATE}"' in cib else [],
         "running": alive("run/corosync.pid", root),
         # Debian's package starts the daemon on a node that is in no cluster, too.
         "remote": bool(written) and remote_runs(root),

@@ -13,7 +13,7 @@ import json
 from typing import NamedTuple
 from xml.etree.ElementTree import Element
 
-from . import moves
+from .attributes import set_attribute
 from .cib import STANDBY
 from .cib_cluster import SLEEP_HOURS
 
@@ -61,9 +61,9 @@ def in_stage(cib: Element, *stages: str) -> set[str]:
 def with_stage(cib: Element, name: str, stage: str, now: float, why: str) -> Element:
     """Return a CIB in which a node has reached a stage. One that an administrator has drained stays so."""
     made = copy.deepcopy(cib)
-    moves.set_attribute(made, name, ATTRIBUTE, json.dumps([stage, int(now), why]))
+    set_attribute(made, name, ATTRIBUTE, json.dumps([stage, int(now), why]))
     if (stage in OUT) != (name in in_stage(cib, *OUT)):
-        moves.set_attribute(made, name, STANDBY, "on" if stage in OUT else None)
+        set_attribute(made, name, STANDBY, "on" if stage in OUT else None)
     return made
 
 

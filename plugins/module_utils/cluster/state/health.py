@@ -77,7 +77,7 @@ def certificates(asked: Object) -> list[Object]:
 
 
 def volumes(_asked: Object) -> Object | None:
-    """Return the volumes that are `stored` in Ceph or the store, and those `needed` by each of Pacemaker's VMs."""
+    """Return the volumes that are `stored` in Ceph or the store, and those `needed` by each highly available VM."""
     found = reader().contents(False)
     return None if found["images"] is None else {"stored": list(found["images"]), "needed": found["vm_volumes"]}
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The state of Pacemaker.
+"""The state of Pacemaker, and of the highly available VMs.
 
 Private to the collection.
 """
@@ -10,26 +10,43 @@ from __future__ import annotations
 
 from ...base.command import wait
 from ...base.resource import Object
-from ..pacemaker import cli, moves, sleep, underway
+from ...engines.store.interface import StoreSilent
+from ..ha import stored
+from ..ha.members import members_of
+from ..ha.table import Table
+from ..ha.view import View, last_failure, view_of
+from ..pacemaker import cli, sleep
 from ..pacemaker.cib import BMC, fence_levels, resource_id
 from .store import reader
+
+# The rest is worth showing without the store.
+STORE_SECONDS = 5
 
 
 def state() -> Object:
     """Return what Pacemaker reports now."""
     cib, shown = cli.query(), cli.monitor()
-    moving, held = underway.at_present(cib, shown), moves.held_by_hand(cib)
-    return moving | {
+    members = members_of(cib, shown)
+    try:
+        with stored.opened(STORE_SECONDS) as store:
+            view, is_known = view_of(stored.read(store), members, stored.reports(store)), True
+    except StoreSilent:
+        view, is_known = View(Table(), members, {}), False
+    failed = {resource_id(name): last_failure(vm) for name, vm in view.table.vms.items() if vm.failures}
+    return {
+        "vms_known": is_known,
+        "migrations": view.migrations,
+        "stuck": view.stuck(),
+        "off": view.off,
         "quorum": cli.is_ready(cib),
-        "busy": bool(moving["migrations"]) or not cli.is_idle(shown),
-        "nodes": cli.nodes(shown),
+        "busy": view.busy or not cli.is_idle(shown),
+        "nodes": view.nodes,
         "sleepers": {name: one._asdict() for name, one in sleep.sleepers(cib).items()},
         "halted": sleep.halted(cib),
         "maintenance": cli.in_maintenance(shown),
-        "notes": [f"{vm}: {why}." for vm, why in held.items()],
-        "held": held,
-        "resources": cli.resources(shown),
-        "failures": cli.latest_failures(shown),
+        "stopped": view.table.stopped,
+        "resources": cli.resources(shown) | {resource_id(name): one for name, one in view.vms.items()},
+        "failures": cli.latest_failures(shown) | failed,
         "last_fenced": cli.last_fenced(shown),
         "fence_levels": fence_levels(cib),
     }

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The copy of a guest on the target of a migration, which is not the guest until the source has given it up.
 
-It stays paused, and has a mark in its metadata, which the agent ocf:cairn:vm also knows. So has a guest while it
+It stays paused, and has a mark in its metadata, which the service of its node also knows. So has a guest while it
 switches to a disk that has moved.
 
 Private to the collection.

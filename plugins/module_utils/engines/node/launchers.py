@@ -24,7 +24,7 @@ MOVED = {
     "agent": "programs.agent",
     "command_line": "programs.command_line",
     "schedule": "programs.schedule",
-    "migrate": "verbs.migrate",
+    "migrate.service": "programs.vms.service",
     "mirror": "verbs.second_cluster",
     "relocation": "verbs.move_to_cluster",
 }

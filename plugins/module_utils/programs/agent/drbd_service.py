@@ -24,7 +24,7 @@ from ...base import command, library
 from ...base.basics import say
 from ...base.resource import NotInstalled, Object, ResourceError
 from ...cluster.ha.copies import follow_copies
-from ...cluster.ha.orders import allow_starts
+from ...cluster.ha.orders import retry_starts
 from ...engines.pools.drbd import disks, drbd, handler, pairing, table
 from ...engines.pools.drbd.node import SWEEP_SECONDS, Node, stop_secondaries
 from ...engines.pools.drbd.pool import KIND
@@ -34,7 +34,7 @@ from ...engines.pools.storage import declared
 HANDLER_SECONDS = 0.1
 LOOK_SECONDS = 0.5
 BUSY_SECONDS = 3.0
-# Between two looks at Pacemaker's constraints while no record changes, and after a failure.
+# Between two looks at the table of the VMs while no record changes, and after a failure.
 CONSTRAINTS_SECONDS = 60.0
 CONSTRAINTS_RETRY_SECONDS = 10.0
 RETRY_SECONDS = 1.0
@@ -91,14 +91,16 @@ class Service:
         self.startable: set[str] = set()
 
     def follow_records(self) -> None:
-        """Bring Pacemaker up to date when a record has changed, or a copy has become usable."""
+        """Bring the table of the VMs up to date when a record has changed, or a copy has become usable."""
         self.changed.wait(CONSTRAINTS_SECONDS if self.followed else CONSTRAINTS_RETRY_SECONDS)
         self.changed.clear()
         self.followed = False
         with suppress(NotInstalled):
             follow_copies()
             if vms := set(self.startable):
-                self.startable -= vms - allow_starts(vms, self.node.name)
+                # Otherwise, a VM whose second node boots a few minutes late would stay off until its failures expire.
+                retry_starts(vms, self.node.name)
+                self.startable -= vms
         self.followed = True
 
     def follow_table(self) -> None:

@@ -38,7 +38,7 @@ from typing import NamedTuple
 from xml.etree import ElementTree
 
 from ...base.basics import attempt, execute, external_settings, majority, pacemaker_status, say, settings
-from . import elections, membership, ruleset
+from . import elections, membership, roster, ruleset
 from .fence_cairn_storage import bypass
 from .mark import Marks, marks, prepare
 from .processes import guests
@@ -348,6 +348,7 @@ def leave(service: str, why: str) -> None:
     hang.
     """
     say(why)
+    roster.revoke_permit()
     with contextlib.suppress(OSError):
         (CGROUPS / service / "cgroup.kill").write_text("1", encoding="ascii")
     end_guests()

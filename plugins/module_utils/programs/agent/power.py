@@ -11,7 +11,7 @@ upsmon starts this on each node whose UPS runs low; cluster_stop.yml starts it o
 
 No lasting change is made to the cluster, so everything starts by itself when the power is back.
 
-This must run as cairn-power.service: meanwhile, the agent reports no VM as missing (vm.sh).
+This must run as cairn-power.service: meanwhile, the node's service starts no VM.
 """
 
 from __future__ import annotations
@@ -27,6 +27,7 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 from ...base.basics import answer, answer_xml, majority, pacemaker_status, say
+from . import roster
 from .processes import guests
 from .vm import stop
 
@@ -35,8 +36,9 @@ ATTRIBUTE = "cairn-power"
 # Less and more than any vm_priority.
 LOWEST, NONE = -100_000, 100_000
 PROCESSES = Path("/run/libvirt/qemu")
-# One file for each VM that was shut down here, for the agent (vm.sh).
+# For the node's service: a file for each VM that was shut down here, and one that says that everything stops.
 SHUT = Path("/run/cairn/power")
+EVERYTHING = Path("/run/cairn/power.everything")
 # If this file has this content at the end of a shutdown, the UPS cuts its output (upsmon -K).
 KILLPOWER, MAGIC = Path("/run/killpower"), "upsmon-shutdown-file"
 PACEMAKER = ("pacemaker.service", "pacemaker_remote.service")
@@ -48,8 +50,6 @@ SILENCE = 30.0
 TOGETHER = 10.0
 # Seconds that are kept for stopping Pacemaker and the nodes, and the least that VMs get.
 RESERVE, LEAST = 60.0, 30.0
-# Seconds until Pacemaker has noticed that VMs are off, after which it may start them again.
-AGAIN = 20.0
 
 
 # -- the UPSs of this node
@@ -104,34 +104,28 @@ def suffices(shown: ElementTree.Element, without: Collection[str]) -> bool:
 
 
 def priorities() -> dict[str, int]:
-    """Return vm_priority of the VMs that Pacemaker manages."""
-    resources = answer_xml("cibadmin", "--query", "--scope", "resources")
-    found = {}
-    for vm in (one for one in resources.iterfind("primitive") if one.get("id", "").startswith("vm-")):
-        pair = vm.find("meta_attributes/nvpair[@name='priority']")
-        if pair is not None and re.fullmatch(r"-?\d+", value := pair.get("value", "")):
-            found[vm.get("id", "").removeprefix("vm-")] = int(value)
-    return found
+    """Return vm_priority of this node's highly available VMs."""
+    return {name: entry.priority for name, entry in roster.entries().items()}
 
 
-def held(names: Collection[str], node: str, seconds: float) -> str:
-    """Return a constraint that lets these VMs run nowhere for a while. It has no effect if the clock is reset."""
-    ident, pattern = f"cairn-power-{node}", "|".join(name.replace(".", "[.]") for name in sorted(names))
+def held(node: str, seconds: float) -> str:
+    """Return a constraint that gives a node's VMs to no other for a while. It has no effect if the clock is reset."""
+    ident = f"cairn-power-{node}"
     begin, end = (
         time.strftime("%Y-%m-%d %H:%M:%SZ", time.gmtime(time.time() + offset)) for offset in (-TOGETHER, seconds)
     )
     return (
-        f'<rsc_location id="{ident}" rsc-pattern="^vm-({pattern})$"><rule id="{ident}-rule" score="-INFINITY">'
+        f'<rsc_location id="{ident}" rsc-pattern="^vms-{node.replace(".", "[.]")}$">'
+        f'<rule id="{ident}-rule" score="-INFINITY" boolean-op="and">'
+        f'<expression id="{ident}-node" attribute="#uname" operation="ne" value="{node}"/>'
         f'<date_expression id="{ident}-time" operation="in_range" start="{begin}" end="{end}"/></rule></rsc_location>'
     )
 
 
-def hold(names: Collection[str], seconds: float) -> None:
-    """Tell Pacemaker that these VMs are off, and have it start them nowhere for a while. This needs no quorum."""
-    if names:
-        text = held(names, socket.gethostname(), seconds)
-        change = ("cibadmin", "--modify", "--allow-create", "--force", "--scope", "constraints")
-        answer(*change, "--xml-text", text)
+def hold(seconds: float) -> None:
+    """Have Pacemaker leave this node's VMs with it for a while. This needs no quorum."""
+    change = ("cibadmin", "--modify", "--allow-create", "--force", "--scope", "constraints")
+    answer(*change, "--xml-text", held(socket.gethostname(), seconds))
 
 
 # -- what happens
@@ -148,13 +142,12 @@ def power_off(upses: Collection[str]) -> None:
 def resume(names: Collection[str]) -> None:
     """Start the VMs that were shut down, and watch the UPS again: the mains are back."""
     say("The power is back.")
-    hold(names, AGAIN)
+    EVERYTHING.unlink(missing_ok=True)
     for name in (ATTRIBUTE, "standby"):
         answer("attrd_updater", "--name", name, "--delete")
     if names:
         # VMs that belong to this node.
         answer("systemctl", "--no-block", "restart", "cairn-guests.service")
-        time.sleep(AGAIN)
     answer("systemctl", "--no-block", "restart", "nut-monitor.service")
 
 
@@ -207,6 +200,7 @@ def shut_down(upses: Collection[str], end: float) -> set[str]:
     begin, order, asked = time.monotonic(), priorities(), dict[int, str]()
     levels = sorted({0, *order.values()})
     SHUT.mkdir(parents=True, exist_ok=True)
+    EVERYTHING.touch()
     # A node without VMs waits for the others to begin.
     while (running := processes()) or time.monotonic() < begin + TOGETHER:
         back = on_line(upses)
@@ -234,10 +228,10 @@ def await_others(upses: Collection[str], end: float) -> None:
         time.sleep(LOOK)
 
 
-def switch_off(names: Collection[str], upses: Collection[str]) -> None:
+def switch_off(upses: Collection[str]) -> None:
     """Stop Pacemaker, then the node, together with the other nodes. Restart it if the mains are back by now."""
     say("Stopping Pacemaker.")
-    hold(names, RESERVE)
+    hold(RESERVE)
     answer("systemctl", "stop", *PACEMAKER, seconds=RESERVE / 2)
     answer("systemctl", "kill", "--signal=KILL", *PACEMAKER)
     # A watchdog resets a node that loses the quorum while its Pacemaker still runs.
@@ -270,5 +264,5 @@ def main() -> int:
     if on_line(options.ups):
         resume(names)
     else:
-        switch_off(names, options.ups)
+        switch_off(options.ups)
     return 0

@@ -32,6 +32,11 @@ def content(path: Path) -> bytes:
         return b""
 
 
+def is_qemu(pid: int) -> bool:
+    """Whether a process is QEMU, and no zombie."""
+    return re.match(rb"\d+ \((qemu|kvm).*\) [^Z]", content(PROC / f"{pid}/stat")) is not None
+
+
 def halted(status: Path, reason: str = "unknown") -> int | None:
     """The process of a guest that QEMU itself has paused, as after an internal error, by libvirt's `status` file."""
     found = re.search(rf"<domstatus state='paused' reason='(?:{reason})' pid='(\d+)'".encode(), content(status))
@@ -39,7 +44,7 @@ def halted(status: Path, reason: str = "unknown") -> int | None:
 
 
 def halted_bound_vms() -> list[str]:
-    """The guests defined on this node that an error has paused. Pacemaker's are not defined, and have their monitor."""
+    """The guests defined on this node that an error has paused. The highly available ones are not defined."""
     bound = (one for one in STATUS.glob("*.xml") if (DEFINITIONS / one.name).exists())
     return sorted(one.stem for one in bound if halted(one, "unknown|ioerror"))
 

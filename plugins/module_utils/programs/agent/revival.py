@@ -1,7 +1,7 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Resume or restart the VMs of this node that an error of QEMU or of a disk has paused, as Pacemaker does its own."""
+"""Resume or restart the VMs of this node that an error of QEMU or of a disk has paused."""
 
 from __future__ import annotations
 
@@ -23,13 +23,13 @@ def revive(name: str, by: str) -> None:
         pid, action = processes.halted(status), vm.revive
         if not pid:
             pid, action = processes.halted(status, "ioerror"), vm.resume
-        if pid and action(name, pid) == vm.FAILURE:
+        if pid and (why := action(name, pid)):
             with libvirt.open("qemu:///system") as connection:
                 guest = Guest(connection.lookupByName(name))
                 # libvirt may not have noticed yet that the process is gone.
                 guest.cut_power()
                 guest.start()
-            say(f"{name} was restarted.")
+            say(f"{name} was restarted: {why}.")
 
 
 def revive_all(names: Iterable[str], by: str) -> None:

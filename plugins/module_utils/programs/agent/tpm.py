@@ -4,7 +4,7 @@
 """Carry the state of a VM's TPM to the cluster, and from there to the node on which the VM starts.
 
 It may hold the keys of the VM's disks. swtpm writes it to a folder on the node; a live migration takes it along, but
-after the loss of the node, it would be gone. So the resource agent, or bound_tpm.py, runs this whenever the state has
+after the loss of the node, it would be gone. So the node's service, or bound_tpm.py, does this whenever the state has
 changed. In the cluster, it is the volume VM.tpm in the home: a line with the length, then swtpm's file.
 """
 
@@ -29,7 +29,7 @@ STATE, SAVED = "tpm2/tpm2-00.permall", "saved"
 # Names the pool of the images, also without Pacemaker. The role libvirt writes it.
 HOME = Path("/usr/local/lib/cairn/tpm.pool")
 REPLACED = "replaced.permall"
-# Seconds for each operation of the storage. The agent's monitor waits for a save, and tries again.
+# Seconds for each operation of the storage. A save that fails is tried again.
 SAVE_SECONDS, FETCH_SECONDS = 10, 40
 MARK = b"cairn-tpm "
 # The modules' code, which a cluster with Ceph need not load for this.
@@ -95,7 +95,7 @@ def save(name: str, folder: Path) -> None:
 
 
 def note(folder: Path, state: bytes, changed: int) -> None:
-    """Note which state the cluster has; the agent compares the time."""
+    """Note which state the cluster has, and the time of its file."""
     (folder / SAVED).write_text(digest(state), encoding="utf-8")
     os.utime(folder / SAVED, ns=(changed, changed))
 

@@ -16,6 +16,7 @@ import time
 
 from ...base.basics import execute, say, settings
 from ...engines import etcd
+from . import roster
 from .ceph_disks import probe
 from .mark import marks
 from .processes import guests
@@ -69,6 +70,8 @@ def serves(pool: str) -> bool:
 
 def main() -> int:
     """Entry point."""
+    # The resource of this node may have run elsewhere meanwhile.
+    roster.revoke_permit()
     given = settings()
     own = given["nodes"][socket.gethostname()]
     # No systemd unit shows when OSDs on logical volumes or in storage VMs have started. The other nodes may fence this

@@ -1,20 +1,17 @@
 # Copyright (c) 2026 The cairn.hci authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The part of the resource agent ocf:cairn:vm that talks to libvirt and the storage.
-
-It returns OCF exit codes. Pacemaker shows its standard error as the exit reason.
-"""
+"""Starts, stops and mends one guest. This is the part of the service that talks to libvirt and the storage."""
 
 from __future__ import annotations
 
-import argparse
 import importlib
 import json
 import math
 import os
 import re
 import signal
+import sys
 import threading
 import time
 from collections.abc import Callable
@@ -28,16 +25,14 @@ from ...base.basics import libvirt, pacemaker_status, running_domain, say, setti
 from ...engines import etcd
 from . import ceph_disks, processes
 
-SUCCESS, FAILURE, NOT_RUNNING = 0, 1, 7
-# Pacemaker's timeout for the operation, in milliseconds.
-TIMEOUT = "OCF_RESKEY_CRM_meta_timeout"
 # Seconds that the store has to answer.
 STORE_SECONDS = 20
-# Seconds between checks, until a guest is asked again to shut down, and reserved at the end of an operation's timeout.
-LOOK, ASK_AGAIN, RESERVE = 0.1, 15.0, 15.0
-# The reserve of a stop. A node that fails to stop a guest is fenced, and one that stops many guests is slow.
-STOP_RESERVE = 105.0
+# Seconds between checks, and until a guest is asked again to shut down.
+LOOK, ASK_AGAIN = 0.1, 15.0
 PATIENCE = 5.0
+# The seconds of a stop's timeout that the releases 1.x kept for cutting the power.
+FORMER_RESERVE = 105.0
+FORMER_TIMEOUT = "OCF_RESKEY_CRM_meta_timeout"
 # Seconds in which a killed process ends, unless it waits for a disk.
 KILLED_SECONDS = 30.0
 # The modules' code, which is only imported where it is needed.
@@ -67,12 +62,6 @@ class Failure(Exception):
     """Why an operation failed."""
 
 
-def deadline(reserve: float = RESERVE) -> float:
-    """When this operation must be finished, by the monotonic clock."""
-    timeout = int(os.environ.get(TIMEOUT, "120000")) / 1000
-    return time.monotonic() + (timeout - reserve if timeout > reserve else timeout / 2)
-
-
 def connect(until: float) -> libvirt.virConnect:
     """Connect to the local libvirt, which may be restarting."""
     while True:
@@ -95,7 +84,7 @@ def is_copy(domain: libvirt.virDomain) -> bool:
 
 
 def guest(connection: libvirt.virConnect, name: str) -> libvirt.virDomain | None:
-    """Find a running guest. A mere copy is ended: Pacemaker only starts a VM when its source is gone."""
+    """Find a running guest. A mere copy is ended: a VM only starts when its source is gone."""
     domain = running_domain(connection, name)
     if domain is None or domain.state()[0] != libvirt.VIR_DOMAIN_PAUSED or not is_copy(domain):
         return domain
@@ -221,9 +210,24 @@ def permitted(records: Callable[[str, str, tuple[str, ...]], dict[str, str]], na
     return newer or xml, cpu
 
 
-def start(name: str) -> int:
-    """Start the guest from the registry."""
-    until = deadline()
+def create(connection: libvirt.virConnect, name: str, xml: str, cpu: str) -> None:
+    """Have libvirt start a guest."""
+    if any(place in xml for place in processes.PLACES):
+        if reason := library("programs.agent.volumes").refusal(name, xml):
+            raise Failure(reason)
+        xml = library("engines.libvirt.arrival").fitted(xml)
+    common = with_cpu(xml, cpu)
+    try:
+        connection.createXML(common)
+    except libvirt.libvirtError:
+        if common == xml:
+            raise
+        # A guest that can't move to all nodes is better than none.
+        connection.createXML(xml)
+
+
+def start(name: str, until: float) -> None:
+    """Start the guest from the registry. libvirt may be restarting until a time."""
     check_second_cluster(name)
     if etcd.in_use():
         xml, cpu = permitted(records_in_etcd, name)
@@ -231,25 +235,13 @@ def start(name: str) -> int:
         with ceph_disks.client(STORE_SECONDS) as ceph:
             xml, cpu = permitted(partial(ceph_disks.records, ceph), name)
             take_disks(ceph, name, ceph_disks.written_images(xml))
-    connection = connect(until)
-    if guest(connection, name) is None:
-        if any(place in xml for place in processes.PLACES):
-            if reason := library("programs.agent.volumes").refusal(name, xml):
-                raise Failure(reason)
-            xml = library("engines.libvirt.arrival").fitted(xml)
-        common = with_cpu(xml, cpu)
-        try:
-            connection.createXML(common)
-        except libvirt.libvirtError:
-            if common == xml:
-                raise
-            # A guest that can't move to all nodes is better than none.
-            connection.createXML(xml)
+    with closing(connect(until)) as connection:
+        if guest(connection, name) is None:
+            create(connection, name, xml, cpu)
     # What is left of a migration whose node was lost would keep the guest from its networks here.
     if OVN.exists():
         ports = library("verbs.migrate.ports")
         ports.share_ports(ports.ports_of(xml))
-    return SUCCESS
 
 
 # -- stop
@@ -263,7 +255,7 @@ def lives(pid: int) -> bool:
         return False
 
 
-def try_with(name: str, action: Callable[[libvirt.virDomain], object]) -> int:
+def try_with(name: str, action: Callable[[libvirt.virDomain], object]) -> None:
     """Do something to a guest, if it runs and libvirt answers within PATIENCE. Otherwise, that is no failure."""
 
     def attempt() -> None:
@@ -272,7 +264,6 @@ def try_with(name: str, action: Callable[[libvirt.virDomain], object]) -> int:
                 action(domain)
 
     within(PATIENCE, attempt)
-    return SUCCESS
 
 
 def wake(domain: libvirt.virDomain) -> None:
@@ -307,10 +298,10 @@ def cut_power(name: str, pid: int) -> None:
         os.kill(pid, signal.SIGKILL)
 
 
-def end(name: str, pid: int) -> int:
+def end(name: str, pid: int) -> None:
     """End a process without a usable guest, such as the target of an incomplete migration.
 
-    One that waits for a silent pool can't end, and a stop that fails would restart all VMs of this node. But a killed
+    One that waits for a silent pool can't end, and must not keep this node from shutting down. A killed
     guest runs no more, and until its process is gone, the pool gives its volumes to nobody else.
     """
     until = math.inf
@@ -322,49 +313,28 @@ def end(name: str, pid: int) -> int:
             say(f"{name} was killed, but its process still waits for a pool.", problem=True)
             break
         time.sleep(LOOK)
-    return SUCCESS
 
 
-def stop(name: str, pid: int, until: float | None = None) -> int:
+def stop(name: str, pid: int, until: float) -> None:
     """Shut the guest down. When the time is up, cut its power."""
-    until = deadline(STOP_RESERVE) if until is None else until
     again = 0.0
     while lives(pid):
         if time.monotonic() > until:
-            return end(name, pid)
+            end(name, pid)
+            return
         if time.monotonic() > again:
             ask_to_stop(name)
             again = time.monotonic() + ASK_AGAIN
         time.sleep(LOOK)
-    return SUCCESS
 
 
 # -- migration and errors
 
 
-def migrate(name: str, target: str) -> int:
-    """Move the guest while Pacemaker waits, as the CIB of an older release expects."""
-    record = library("verbs.migrate.journal").Record(name, target)
-    transfer = library("verbs.migrate.transfer").Transfer(record, library("verbs.migrate.service").settings_for(target))
-    timer = threading.Timer(deadline() - time.monotonic(), transfer.cancel, ("the time is up",))
-    timer.daemon = True
-    timer.start()
-    transfer.run()
-    record.remove()
-    if transfer.why:
-        raise Failure(transfer.why)
-    return SUCCESS
-
-
-def arrived(name: str) -> int:
+def admit(domain: libvirt.virDomain) -> None:
     """Start the copy of a guest that its source has given up, but could not start here itself."""
-    domain = running_domain(connect(deadline()), name)
-    if domain is None:
-        return NOT_RUNNING
-    mark = ElementTree.fromstring(domain.XMLDesc()).find(f"metadata/{{{ARRIVING}}}arriving")
-    if mark is not None:
-        library("engines.libvirt.arrival").admit(domain, running=mark.get("power") == "running")
-    return SUCCESS
+    arrival = library("engines.libvirt.arrival")
+    arrival.admit(domain, running=arrival.should_run(domain))
 
 
 def unmark(domain: libvirt.virDomain) -> None:
@@ -381,18 +351,18 @@ def why_cut_off(name: str, pid: int) -> str:
     return ""
 
 
-def resume(name: str, pid: int) -> int:
-    """Resume a guest that an I/O error has paused. While the storage is away, each monitor tries this again."""
+def resume(name: str, pid: int) -> str:
+    """Resume a guest that an I/O error has paused. If only a restart helps, end it, and return why."""
     if reason := why_cut_off(name, pid):
         end(name, pid)
-        say(f"ocf-exit-reason:{reason}, so only a restart gives it its disks back", problem=True)
-        return FAILURE
+        return f"{reason}, so only a restart gives it its disks back"
 
     def go_on(domain: libvirt.virDomain) -> None:
         if domain.state() == [libvirt.VIR_DOMAIN_PAUSED, libvirt.VIR_DOMAIN_PAUSED_IOERROR] and not is_held(domain):
             domain.resume()
 
-    return try_with(name, go_on)
+    try_with(name, go_on)
+    return ""
 
 
 def is_held(domain: libvirt.virDomain) -> bool:
@@ -400,8 +370,8 @@ def is_held(domain: libvirt.virDomain) -> bool:
     return is_copy(domain) or any(mark in domain.XMLDesc() for mark in (SWITCHING, ON_REQUEST))
 
 
-def revive(name: str, pid: int) -> int:
-    """Resume a guest that QEMU has paused without saying why. If only a restart helps, end it and fail."""
+def revive(name: str, pid: int) -> str:
+    """Resume a guest that QEMU has paused without saying why. If only a restart helps, end it, and return why."""
     refusals: list[str] = []
 
     def go_on(domain: libvirt.virDomain) -> None:
@@ -414,14 +384,13 @@ def revive(name: str, pid: int) -> int:
 
     try_with(name, go_on)
     if not any(NEEDS_RESET in refusal for refusal in refusals):
-        return SUCCESS
+        return ""
     end(name, pid)
-    say(f"ocf-exit-reason:QEMU stopped it with an internal error; see /var/log/libvirt/qemu/{name}.log", problem=True)
-    return FAILURE
+    return f"QEMU stopped it with an internal error; see /var/log/libvirt/qemu/{name}.log"
 
 
 def exit_reason(error: str) -> str:
-    """Return the part of an error that says why. Pacemaker keeps one line, and only its first 128 characters."""
+    """Return the part of an error that says why, as one line."""
     lines = [line for line in error.splitlines() if BEFORE_REASON.match(line) and ": warning: " not in line]
     if not lines:
         return " ".join(error.split())
@@ -429,22 +398,22 @@ def exit_reason(error: str) -> str:
 
 
 def main() -> int:
-    """Entry point."""
-    parser = argparse.ArgumentParser(description=__doc__)
-    with_pid = {"stop": stop, "end": end, "resume": resume, "revive": revive}
-    parser.add_argument("action", choices=("start", "migrate", "arrived", "wake", "unmark", *with_pid))
-    parser.add_argument("name")
-    parser.add_argument("argument", nargs="?", default="", help="migrate: the target node; others: the guest's PID")
-    options = parser.parse_args()
+    """Serve the resource agent of a release 1.x, from the installation of this library until the changeover."""
+    action, name, *pid = sys.argv[1:]
+    seconds = int(os.environ.get(FORMER_TIMEOUT, "120000")) / 1000
+    actions: dict[str, Callable[[], str | None]] = {
+        "start": lambda: start(name, time.monotonic() + seconds / 2),
+        "stop": lambda: stop(name, int(*pid), time.monotonic() + max(seconds - FORMER_RESERVE, 0)),
+        "end": lambda: end(name, int(*pid)),
+        "resume": lambda: resume(name, int(*pid)),
+        "revive": lambda: revive(name, int(*pid)),
+        **{key: partial(try_with, name, one) for key, one in (("wake", wake), ("unmark", unmark), ("arrived", admit))},
+    }
     libvirt.registerErrorHandler(lambda _context, _error: None, None)
     try:
-        if options.action in with_pid:
-            return with_pid[options.action](options.name, int(options.argument or 0))
-        if options.action in ("wake", "unmark"):
-            return try_with(options.name, {"wake": wake, "unmark": unmark}[options.action])
-        if options.action == "migrate":
-            return migrate(options.name, options.argument)
-        return {"start": start, "arrived": arrived}[options.action](options.name)
+        why = actions[action]()
     except (Failure, libvirt.libvirtError, OSError) as error:
-        say(f"{error}\nocf-exit-reason:{exit_reason(str(error))}", problem=True)
-        return SUCCESS if options.action == "resume" else FAILURE
+        why = "" if action == "resume" else exit_reason(str(error))
+    if why:
+        say(f"ocf-exit-reason:{why}", problem=True)
+    return int(bool(why))

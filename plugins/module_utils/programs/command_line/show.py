@@ -21,7 +21,7 @@ from typing import Any
 
 from ...base.resource import Object, ResourceError, warn
 from ...base.units import human, natural
-from ...cluster.ha.state import ManagedVm, is_installed, missing_in, vms_in
+from ...cluster.ha.state import ManagedVm, is_installed, vms_in
 from ...cluster.health import pacemaker as rules
 from ...cluster.health.pools import pool_cells, pool_problems, seen_pools
 from ...cluster.health.work import work_problems
@@ -115,7 +115,7 @@ class Picture:
         self.domains: dict[str, list[Object]] = gather({one: partial(domains_of, one) for one in asked}, self.problems)
 
     def managed(self, name: str, vm: ManagedVm) -> Object:
-        """Describe one of Pacemaker's VMs that no libvirt has shown."""
+        """Describe a highly available VM that no libvirt has shown."""
         if vm.turning:
             word = vm.turning
         elif vm.node or not self.ha["quorum"]:
@@ -162,15 +162,16 @@ class Picture:
             *rules.maintenance_problems(self.ha),
             *rules.member_problems(expected, self.known),
             *rules.level_problems(self.ha),
+            *rules.service_problems(self.ha),
             *rules.migration_problems(self.ha),
         ]
         failed = [one["name"] for one in self.vms() if one["state"] == "failed"]
-        off = missing_in(self.ha)
+        off = self.ha["off"]
         return [
             *self.problems,
             *(one.text for one in found),
             *self.ha["stuck"],
-            *(off[vm] for vm in failed if vm in off),
+            *(rules.not_started(vm, off[vm]).text for vm in failed if vm in off),
         ]
 
 

@@ -19,7 +19,10 @@ from xml.etree.ElementTree import Element
 from ...base.command import run, say, succeeds
 from ...base.hours import open_since
 from ...base.resource import ResourceError
-from ...cluster.pacemaker import balance, cli, moves, sleep
+from ...cluster.ha import balance
+from ...cluster.ha.members import Members, members_of
+from ...cluster.ha.view import read_view
+from ...cluster.pacemaker import cli, sleep
 from ...engines.libvirt.load import measure_load
 from ...engines.node import lock
 from . import move, need, switch
@@ -28,20 +31,20 @@ from . import move, need, switch
 RETRY = 3600
 
 
-def timekeepers(cib: Element, shown: Element) -> list[str]:
+def timekeepers(members: Members) -> list[str]:
     """Return the node that acts for the cluster, and its deputy: the first full members that never sleep."""
-    nodes, wakeful = cli.nodes(shown), need.voters(cib) - sleep.sleepers(cib).keys()
-    online = [name for name, node in nodes.items() if name in wakeful and node["online"]]
-    return sorted(online, key=lambda name: (not moves.takes_vms(nodes[name]), name))[:2]
+    online = [name for name in members.voters - sleep.sleepers(members.cib).keys() if members.has(name, "online")]
+    return sorted(online, key=lambda name: (bool(members.obstacle(name)), name))[:2]
 
 
-def reasons_to_wake(cib: Element, shown: Element, off: Set[str]) -> Iterator[str]:
+def reasons_to_wake(members: Members, off: Set[str]) -> Iterator[str]:
     """Yield why the sleeping nodes are needed. In case of doubt, they are."""
     try:
-        yield from need.absences(cib, shown)
-        yield from need.waiting_vms(shown)
-        yield from need.too_little_room(cib, shown, off)
-        yield from need.too_much_load(measure_load(balance.usable_nodes(shown), move.MEASURE), off, need.BUSY)
+        yield from need.absences(members)
+        view = read_view()
+        yield from need.waiting_vms(view)
+        yield from need.too_little_room(view, view.table, off)
+        yield from need.too_much_load(measure_load(balance.usable_nodes(view), move.MEASURE), off, need.BUSY)
     except ResourceError as error:
         yield str(error).splitlines()[0]
 
@@ -64,10 +67,10 @@ def wake_sleepers(cib: Element, now: datetime, needed: str | None = None) -> Non
     switch.switch_on(cib, waking)
 
 
-def watch_sleepers(cib: Element, shown: Element, now: datetime) -> None:
+def watch_sleepers(members: Members, now: datetime) -> None:
     """Wake the sleeping nodes if they are needed."""
-    off = sleep.in_stage(cib, sleep.EMPTY, sleep.ASLEEP)
-    if off and (needed := next(reasons_to_wake(cib, shown, off), None)):
+    off = sleep.in_stage(members.cib, sleep.EMPTY, sleep.ASLEEP)
+    if off and (needed := next(reasons_to_wake(members, off), None)):
         wake_sleepers(cli.query(), now, needed)
 
 
@@ -88,19 +91,19 @@ def look_at_clock() -> None:
     except ResourceError:
         # Pacemaker is stopped here, or just starting.
         return
-    name, now = os.uname().nodename, datetime.now().astimezone()
+    name, now, members = os.uname().nodename, datetime.now().astimezone(), members_of(cib, shown)
     if own := sleep.sleepers(cib).get(name):
         if cli.is_ready(cib) and cli.nodes(shown)[name]["online"]:
             look_after_itself(name, own)
     # No node is switched on while the UPS runs low.
-    elif name in timekeepers(cib, shown) and not succeeds("systemctl", "is-active", "cairn-power.service"):
+    elif name in timekeepers(members) and not succeeds("systemctl", "is-active", "cairn-power.service"):
         # First, and on both, so that nothing else can keep a node asleep.
         wake_sleepers(cib, now)
         switch.ban_connections(cib, shown)
-        if name == timekeepers(cib, shown)[0]:
-            watch_sleepers(cib, shown, now)
+        if name == timekeepers(members)[0]:
+            watch_sleepers(members, now)
             due = move.due_to_sleep(cib, now) or move.balance_is_due(cib, now)
-            if due and not sleep.halted(cib) and not any(need.absences(cib, shown)):
+            if due and not sleep.halted(cib) and not any(need.absences(members)):
                 run("systemctl", "start", "--no-block", "cairn-move.service")
 
 

@@ -21,12 +21,15 @@ from ...base.command import say
 from ...base.hours import open_since
 from ...base.resource import Object, ResourceError, converge
 from ...cluster.balance.planner import TOLERANCE
-from ...cluster.pacemaker import balance, cli, drain, moves, sleep, underway
-from ...cluster.pacemaker.capacity import Capacity, unmeasured
+from ...cluster.ha import balance, drain, underway
+from ...cluster.ha.capacity import Capacity, unmeasured
+from ...cluster.ha.cluster_nodes import ClusterNodes
+from ...cluster.ha.members import read_members
+from ...cluster.ha.requests import Migrations
+from ...cluster.ha.view import View, read_table, read_view
+from ...cluster.pacemaker import cli, sleep
 from ...cluster.pacemaker.cib import merge, nvpairs
 from ...cluster.pacemaker.cib_cluster import BALANCE
-from ...cluster.pacemaker.migration import Migrations
-from ...cluster.pacemaker.node import ClusterNodes
 from ...cluster.state.store import reader
 from ...engines.libvirt.load import measure_load
 from ...engines.node import lock
@@ -38,7 +41,7 @@ from .switch import run_agent, set_stage
 SCHEDULE = "the schedule (ha_sleep, ha_balance)"
 # The cluster's property with the time when the last balance began.
 BALANCED = "cairn-balanced"
-# Seconds to measure the load, until a node that was needed is considered again, and that Pacemaker may be busy.
+# Seconds to measure the load, until a node that was needed is considered again, and that the cluster may be busy.
 MEASURE, AGAIN, LONGEST = 10, 900, 3600
 # For how long a node that is back may still get its share. Later, nobody expects migrations.
 MORNING = timedelta(hours=1)
@@ -100,7 +103,7 @@ def migrate_batches(batches: list[list[Object]]) -> None:
     """Migrate VMs. If that fails, halt the schedule and raise ResourceError, so that somebody looks at the cause."""
     for batch in batches:
         since = time.time()
-        if why := next(unrest(cli.query(), cli.monitor()), None):
+        if why := next(unrest(), None):
             raise ResourceError(why)
         say("Migrating " + ", ".join(f"{one['name']} to {one['to']}" for one in batch))
         converge(Migrations(OPTIONS), [one | {"state": "present"} for one in batch], check_mode=False)
@@ -109,47 +112,47 @@ def migrate_batches(batches: list[list[Object]]) -> None:
             raise ResourceError(problems[0])
 
 
-def unrest(cib: Element, shown: Element) -> Iterator[str]:
+def unrest() -> Iterator[str]:
     """Yield the reasons why no VM should migrate while nobody watches."""
-    if why := sleep.halted(cib):
+    members = read_members()
+    if why := sleep.halted(members.cib):
         yield why
-    yield from need.absences(cib, shown)
+    yield from need.absences(members)
     yield from reader().stalls(CONNECTION)
 
 
-def reasons_to_stay(cib: Element, shown: Element, name: str) -> Iterator[str]:
+def reasons_to_stay(cib: Element, view: View, name: str) -> Iterator[str]:
     """Yield why a node can't sleep now; first what is quick to find out."""
-    if tied := sorted(vm for vm, node in moves.pins(cib).items() if node == name):
+    if tied := sorted(vm for vm, one in view.table.vms.items() if one.pin == name):
         yield f"It has the local disks of {', '.join(tied)}."
     off = sleep.in_stage(cib, *sleep.OUT) | {name}
     try:
-        yield from need.waiting_vms(shown)
-        yield from need.too_few_votes(cib, off)
+        yield from need.waiting_vms(view)
+        yield from need.too_few_votes(view.members, off)
         if run_agent(cib, name, "status") != "on":
             yield "Its BMC does not answer, so nothing could switch it on again."
         wanted = {"name": name, "state": "present", "availability": "drained", "attributes": None}
         converge(ComputeNodes(OPTIONS), [wanted], check_mode=True)
-        yield from need.harm_of_leaving(cib, shown, name)
-        yield from need.too_much_load(measure_load(balance.usable_nodes(shown), MEASURE), off, need.QUIET)
+        yield from need.harm_of_leaving(view, name)
+        yield from need.too_much_load(measure_load(balance.usable_nodes(view), MEASURE), off, need.QUIET)
     except ResourceError as error:
         yield str(error).splitlines()[0]
 
 
 def empty_node(name: str) -> None:
     """Move the VMs off a node, unless it is needed. It then shuts itself down."""
-    cib, shown = cli.query(), cli.monitor()
-    if why := next(reasons_to_stay(cib, shown, name), None):
+    if why := next(reasons_to_stay(cli.query(), read_view(), name), None):
         say(f"{name} stays on. {why}")
         set_stage(name, sleep.NEEDED, why)
         return
     # First, so that an attempt that fails is not repeated all night.
     set_stage(name, sleep.WOKEN, f"It is not empty yet; see 'journalctl -u cairn-move' on {os.uname().nodename}.")
-    own = {vm: node for vm, node in balance.where_running(shown).items() if node == name}
-    then = balance.where_running(cli.simulate(drain.drained(cib, {name}, {})))
-    groups = Capacity(cib).groups(own, unmeasured([name]))
-    migrate_batches(balance.batches({group: then[group.names[0]] for group in groups if group.names[0] in then}))
-    if name in balance.where_running(cli.monitor()).values():
-        raise ResourceError(f"{name} stays on, because it still has VMs; see 'crm_mon -1'.")
+    view = read_view()
+    then = drain.departures(view.table, view.members, {name}, view.now)[0]
+    groups = Capacity(view.table, view.members).groups(dict.fromkeys(then, name), unmeasured([name]))
+    migrate_batches(balance.batches({group: then[group.names[0]] for group in groups}))
+    if read_table().on(name):
+        raise ResourceError(f"{name} stays on, because it still has VMs; see 'cairn vm list'.")
     say(f"{name} is empty, and goes to sleep.")
     set_stage(name, sleep.EMPTY)
 
@@ -169,7 +172,7 @@ def balance_cluster(cib: Element, now: datetime) -> None:
 
 def move_vms() -> None:
     """Do one thing that is due, so that playbooks get their turn; nothing if one runs, or the cluster is in trouble."""
-    if why := next(unrest(cli.query(), cli.monitor()), None):
+    if why := next(unrest(), None):
         say(f"No VM moves now. {why}")
         return
     with lock.held_here(SCHEDULE) as other:
@@ -178,7 +181,7 @@ def move_vms() -> None:
         underway.await_migrations(time.time(), LONGEST, say)
         cib, now = cli.query(), datetime.now().astimezone()
         if names := due_to_sleep(cib, now):
-            homes = list(balance.where_running(cli.monitor()).values())
+            homes = list(read_table().places().values())
             empty_node(min(sorted(names), key=homes.count))
         elif balance_is_due(cib, now):
             balance_cluster(cib, now)

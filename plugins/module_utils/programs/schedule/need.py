@@ -12,13 +12,18 @@ Private to the collection. Programs on the nodes use it without Ansible.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Set
-from xml.etree.ElementTree import Element
+from dataclasses import replace
 
 from ...base.basics import majority
-from ...cluster.capacity.failover import Failover, failures
-from ...cluster.pacemaker import balance, cli, drain, moves, progress, sleep
-from ...cluster.pacemaker.capacity import Capacity, unmeasured
-from ...cluster.pacemaker.cib_cluster import DOMAIN
+from ...cluster.capacity.failover import failures
+from ...cluster.ha import drain
+from ...cluster.ha.balance import restarts
+from ...cluster.ha.capacity import Capacity, unmeasured
+from ...cluster.ha.members import Members
+from ...cluster.ha.placer import Placer
+from ...cluster.ha.table import Table
+from ...cluster.ha.view import View
+from ...cluster.pacemaker import sleep
 from ...engines.libvirt.load import NodeLoad
 
 # The share of the remaining CPUs that VMs may keep busy when a node goes to sleep, and while it sleeps.
@@ -26,32 +31,23 @@ QUIET, BUSY = 0.6, 0.8
 LOAD = "The other nodes are too busy."
 
 
-def voters(cib: Element) -> set[str]:
-    """Return the full members."""
-    return {one.get("uname", "") for one in cib.iterfind("configuration/nodes/node") if one.get("type") != "remote"}
-
-
-def absences(cib: Element, shown: Element) -> Iterator[str]:
+def absences(members: Members) -> Iterator[str]:
     """Nodes that are out of service, but not by schedule."""
-    out = sleep.in_stage(cib, *sleep.OUT)
-    for name, node in cli.nodes(shown).items():
+    out = sleep.in_stage(members.cib, *sleep.OUT)
+    for name, node in members.nodes.items():
         away = not node["online"] or node["standby"] or node["maintenance"] or node["unclean"]
         if away and name not in out:
-            yield f"{name} is {moves.why_unusable(node)}."
+            yield f"{name} is {members.obstacle(name)}."
 
 
-def waiting_vms(shown: Element) -> Iterator[str]:
-    """VMs that Pacemaker can't start."""
-    missing = progress.missing_vms(moves.vms(cli.resources(shown)), {})
-    # Look again, because it may have just finished.
-    if missing and cli.is_idle(shown):
-        still = progress.missing_vms(moves.vms(cli.resources(cli.monitor())), {})
-        yield from (f"{name} should run, but doesn't." for name in missing if name in still)
+def waiting_vms(view: View) -> Iterator[str]:
+    """VMs that find no node."""
+    yield from (f"{name} should run, but doesn't." for name in view.table.waiting() if view.is_given_up(name))
 
 
-def too_few_votes(cib: Element, off: Set[str]) -> Iterator[str]:
+def too_few_votes(members: Members, off: Set[str]) -> Iterator[str]:
     """Losses that would cost the quorum."""
-    domains = {name: moves.attributes(cib, name).get(DOMAIN, name) for name in sorted(voters(cib))}
+    domains = {name: members.size(name).domain for name in sorted(members.voters)}
     for lost in (*domains, *domains.values()):
         left = {name for name, domain in domains.items() if lost not in (name, domain)}
         if len(left - off) < majority(len(domains)) <= len(left):
@@ -65,34 +61,31 @@ def too_much_load(loads: Mapping[str, NodeLoad], off: Set[str], limit: float) ->
         yield LOAD
 
 
-def too_little_room(cib: Element, shown: Element, off: Set[str]) -> Iterator[str]:
-    """Losses after which VMs would find no room."""
-    at = {name: node for name, node in balance.where_running(shown).items() if node not in off}
-    capacity, loads = Capacity(cib), unmeasured(cli.nodes(shown))
-    nodes, groups = capacity.measured(at, loads), capacity.groups(at, loads)
-    failover = Failover(nodes, groups)
-    for lost in failures(nodes, groups):
-        if failover.stranded(lost | off) > failover.stranded(lost):
+def too_little_room(view: View, table: Table, off: Set[str]) -> Iterator[str]:
+    """Losses after which VMs would find no room, although they would if these nodes were on."""
+    capacity, loads, at = Capacity(table, view.members), unmeasured(view.nodes), table.places()
+    awake = replace(view.members, nodes={**view.members.nodes, **{name: {"online": True} for name in off}})
+    whole = table.copy()
+    for name in off:
+        whole.set_node(name, up=True, leaving="", drain="")
+    everyone = replace(view, members=awake)
+    for lost in failures(capacity.measured(at, loads), capacity.groups(at, loads)):
+        without, with_them = (list(restarts(everyone, whole, one).values()).count("") for one in (lost | off, lost))
+        if without > with_them:
             yield f"The loss of {' and '.join(sorted(lost))} would leave VMs without room."
 
 
-def _compromises(capacity: Capacity, shown: Element) -> int:
+def _compromises(view: View, table: Table) -> int:
     """Return a number that grows when VMs of a vm_apart share a place, or those of a vm_together are split."""
-    together = capacity.together(balance.where_running(shown))
-    places = [label.place(capacity.node(vm.node)) for own in together for vm in own for label in vm.apart]
-    return len(places) - len(set(places)) + sum(len({vm.node for vm in own}) for own in together)
+    placer = Placer(table, view.members, view.now)
+    return sum(sum(placer.conflicts([name], [node])[node]) for name, node in placer.at.items())
 
 
-def harm_of_leaving(cib: Element, shown: Element, name: str) -> Iterator[str]:
-    """What would be wrong after Pacemaker has given the VMs of one more node to the others."""
-    off, drained = sleep.in_stage(cib, *sleep.OUT) | {name}, drain.drained(cib, {name}, {})
-    then, capacity = cli.simulate(drained), Capacity(cib)
-    if _compromises(capacity, then) > _compromises(capacity, shown):
+def harm_of_leaving(view: View, name: str) -> Iterator[str]:
+    """What would be wrong after one more node has given its VMs to the others."""
+    then = view.table.copy()
+    for vm, to in drain.departures(view.table, view.members, {name}, view.now)[0].items():
+        then.assign(vm, to)
+    if _compromises(view, then) > _compromises(view, view.table):
         yield "Its VMs can't leave without breaking vm_apart or vm_together."
-    yield from too_little_room(cib, then, off)
-    # Pacemaker has the last word.
-    at, others = balance.where_running(then), unmeasured(node for node in cli.nodes(then) if node not in off)
-    nodes, groups = capacity.measured(at, others), capacity.groups(at, others)
-    for lost, names in balance.stranded_vms(cli.transition(drained)[1], nodes, groups).items():
-        if names and names & balance.survivors(cib, lost).keys():
-            yield f"The loss of {lost} would leave VMs without room."
+    yield from too_little_room(view, then, sleep.in_stage(view.members.cib, *sleep.OUT) | {name})

@@ -25,7 +25,7 @@ from xml.etree.ElementTree import Element, SubElement
 from ...base.command import CommandFailed, output, run, start, wait
 from ...base.hours import open_since
 from ...base.resource import Change, Object, Resource, ResourceError, differences
-from ...cluster.pacemaker import cli, moves, sleep
+from ...cluster.pacemaker import cli, sleep
 from ...cluster.pacemaker.cib import ident, merge
 
 AGENT = "/usr/sbin/fence_cairn_bmc"
@@ -93,7 +93,9 @@ def ban_connections(cib: Element, shown: Element) -> None:
             rule = SubElement(ban, "rule", id=ident("asleep.rule", name), score="-INFINITY")
             SubElement(rule, "expression", id=ident("asleep.all", name), attribute="#uname", operation="defined")
             bans.append(("constraints", ban))
-    there = {one for one, _vm, _node in moves.pulls(cib, BANNED)}
+    there = {
+        one.get("id", "") for one in cib.iterfind("configuration/constraints/*") if one.get("id", "").startswith(BANNED)
+    }
     if cli.is_ready(cib) and there != {ban.get("id") for _section, ban in bans}:
         cli.patch(cib, merge(cib, bans, there))
 

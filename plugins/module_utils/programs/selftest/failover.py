@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Drains a node, cuts its power under a guest of each pool that can fail over, and returns it to service.
 
-A constraint that draws the guest to the node says that the drain is ours. It is one of those that undrain.yml removes,
+The node's record says that the drain is ours. undrain.yml clears that,
 so a node that somebody has returned and drained again is left alone.
 
 Private to the collection.
@@ -21,11 +21,14 @@ from xml.etree.ElementTree import Element, SubElement
 
 from ...base.command import wait
 from ...base.resource import Object, ResourceError
+from ...cluster.ha import drain, rules, stored, underway
+from ...cluster.ha.cluster_nodes import ClusterNodes
 from ...cluster.ha.nodes import set_availability
 from ...cluster.ha.state import failures_since, read_state
-from ...cluster.pacemaker import cli, drain, moves, underway
-from ...cluster.pacemaker.cib import ALWAYS, STANDBY, merge, resource_id
-from ...cluster.pacemaker.node import ClusterNodes
+from ...cluster.ha.view import read_table, read_view
+from ...cluster.pacemaker import cli
+from ...cluster.pacemaker.attributes import set_attribute
+from ...cluster.pacemaker.cib import ALWAYS, STANDBY, merge, node_resource
 from ...engines.store.opener import connection
 from .agent import Agent, Records
 from .apply import CONNECTION
@@ -37,7 +40,6 @@ from .results import HELD, PARTS, Fault, failures, from_error, held, skip_part, 
 from .snapshots import timed
 from .store import await_return
 
-OURS = f"{moves.DRAINED}selftest..own"
 BAN = "cairn-selftest-ban"
 # If everything dies while the node is reserved for the guest, it takes VMs again after that long.
 BAN_LASTS = timedelta(minutes=30)
@@ -61,16 +63,18 @@ def change_cib(
     cib = cli.query()
     made = merge(cib, [("constraints", one) for one in put], gone)
     for node, value in (standby or {}).items():
-        moves.set_attribute(made, node, STANDBY, value)
+        set_attribute(made, node, STANDBY, value)
     cli.patch(cib, made)
 
 
+def mark(node: str, **changes: object) -> None:
+    """Change the self-test's part of a node's record."""
+    stored.order(lambda table: table.set_node(node, **changes))
+
+
 def forget_moves(ours: Mapping[str, bool]) -> None:
-    """Remove the constraints of unfinished moves, of those VMs that are ours."""
-    cib = cli.query()
-    pulls = [*moves.pulls(cib, moves.MOVED), *moves.pulls(cib, moves.DRAINED)]
-    if left := [identity for identity, vm, _node in pulls if ours.get(vm)]:
-        change_cib(gone=left)
+    """Cancel the unfinished moves of those VMs that are ours."""
+    stored.order(lambda table: rules.withdraw(table, filter(ours.get, table.vms), time.time()))
 
 
 def await_moves(since: float) -> None:
@@ -99,12 +103,12 @@ def drain_node(guests: Guests, node: str) -> str:
     if (agent := guests.main_agent()).node != node:
         move_guest(guests, agent, node)
     begin, vms = time.time(), read_state().vms
-    change_cib(put=[moves.pull(OURS, guests.main, node, 0)])
+    mark(node, tested=True)
     try:
         set_availability(options_of(guests), node, "drained")
     except ResourceError as error:
-        if drain.availability(cli.query(), node) != "drained":
-            change_cib(gone=[OURS])
+        if drain.availability(read_view(), node) != "drained":
+            mark(node, tested=False)
         raise Fault("drain_refused", str(error), "Remove what blocks the drain, or choose another node.") from error
     connection(CONNECTION).set_away(node, away=True)
     await_moves(begin)
@@ -120,9 +124,9 @@ def check_drain(guests: Guests, earlier: Sequence[Object]) -> Iterator[Object]:
         yield timed("drain", lambda: drain_node(guests, node), node)
 
 
-def ban_others(node: str, guests: Sequence[str], end: datetime) -> Element:
-    """Return a constraint that keeps all resources but some guests off a node, as standby does for all. Pure."""
-    found = Element("rsc_location", {"id": BAN, "rsc-pattern": f"!^({'|'.join(map(resource_id, guests))})$"})
+def ban_others(node: str, end: datetime) -> Element:
+    """Return a constraint that keeps all resources but its own off a node, as standby does for all. Pure."""
+    found = Element("rsc_location", {"id": BAN, "rsc-pattern": f"!^{node_resource(node)}$"})
     rule = SubElement(found, "rule", {"id": f"{BAN}-rule", "score": f"-{ALWAYS}", "boolean-op": "and"})
     SubElement(rule, "expression", id=f"{BAN}-node", attribute="#uname", operation="eq", value=node)
     SubElement(rule, "date_expression", id=f"{BAN}-end", operation="lt", end=f"{end:%Y-%m-%d %H:%M:%S}Z")
@@ -134,7 +138,7 @@ def refuse_harm(guests: Guests, node: str, ours: Sequence[str]) -> None:
     with closing(ClusterNodes(options_of(guests))) as nodes:
         vms = nodes.read(None)[node]["vms"]
         found = [f"{name} runs there" for name in (*vms, *nodes.domains(node)) if name not in ours]
-        found += [f"{name} is offline" for name, state in nodes.shown.items() if not state.get("online")]
+        found += [f"{name} is offline" for name, state in nodes.view.nodes.items() if not state.get("online")]
         found += nodes.storage_blockers({node})
     if found:
         cause = f"The power of {node} was not cut: {'; '.join(found)}"
@@ -223,8 +227,11 @@ def cut_power(guests: Guests, node: str, others: Mapping[str, Place]) -> Iterato
     """Cut the power of a drained node under the main guest and these others, and yield the result of each."""
     subjects = {guests.main: node} | {one.name: f"{node}, {pool}" for pool, one in others.items()}
     names = list(subjects)
-    change_cib(put=[ban_others(node, names, datetime.now(UTC) + BAN_LASTS)], standby={node: None})
+    end = datetime.now(UTC) + BAN_LASTS
+    mark(node, only=tuple(names), until=end.timestamp())
     try:
+        change_cib(put=[ban_others(node, end)], standby={node: None})
+        wait(lambda: not read_state().node(node).obstacle, FAILOVER_SECONDS, f"{node} has not left standby", pause=1)
         if others:
             guests.start(list(others.values()))
         before = {name: bring(guests, name, node) for name in names}
@@ -238,6 +245,7 @@ def cut_power(guests: Guests, node: str, others: Mapping[str, Place]) -> Iterato
                 yield from_error("failover", subjects[name], error, FENCING_REMEDY)
     finally:
         change_cib(gone=[BAN], standby={node: "on"})
+        mark(node, only=(), until=0)
 
 
 def check_failover(guests: Guests, earlier: Sequence[Object]) -> Iterator[Object]:
@@ -257,11 +265,13 @@ def undrain_node(guests: Guests, node: str) -> str:
     by_hand = f"playbooks/undrain.yml -e node={node}"
 
     if not wait(partial(is_online, node), BOOT_SECONDS, pause=2):
-        change_cib(gone=[BAN, OURS], standby={node: "on"})
+        change_cib(gone=[BAN], standby={node: "on"})
+        mark(node, tested=False, only=(), until=0)
         cause = f"{node} is not back within {BOOT_SECONDS // 60} minutes, and stays drained."
         raise Fault("node_away", cause, f"Look at its console, switch it on, and run {by_hand}.")
     fault, begin = await_return(guests.finder.storage, node), time.time()
     change_cib(gone=[BAN])
+    mark(node, only=(), until=0)
     set_availability(options_of(guests), node, "returning")
     try:
         await_moves(begin)
@@ -276,11 +286,11 @@ def undrain_node(guests: Guests, node: str) -> str:
 
 def return_nodes(guests: Guests) -> Iterator[Object]:
     """Return the node to service that this run or an interrupted one has drained, and yield the result."""
-    cib = cli.query()
-    drained = [node for _identity, _vm, node in moves.pulls(cib, OURS)]
+    nodes = read_table().nodes
+    drained = [name for name, own in nodes.items() if own.tested]
     for node in drained:
         found = timed("undrain", partial(undrain_node, guests, node), node)
-        # The mark of our drain goes with the guest, so no later run would return the node.
         yield found | {"remedy": f"Run playbooks/undrain.yml -e node={node}."} if found["code"] == "error" else found
-    if not drained and moves.pulls(cib, BAN):
+    for node in (name for name, own in nodes.items() if own.until and not own.tested):
         change_cib(gone=[BAN])
+        mark(node, only=(), until=0)

@@ -17,13 +17,13 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ...base.module import argument_spec
 from ...base.resource import Object, Resource, ResourceError
 from ...cluster.ha.state import is_installed
-from ...cluster.pacemaker.cib import Wanted
-from ...cluster.pacemaker.vm import COMMON, Vms
+from ...cluster.ha.vm import COMMON, Vms
 from ...cluster.vms import registry
 from ...cluster.vms.domain import Domains
 from ...cluster.volumes.seeds import Seeds
 from ...engines.libvirt.connection import CONNECTION as LIBVIRT
 from ...engines.libvirt.connection import explained
+from ...engines.libvirt.load import NodeLoad
 from ...engines.libvirt.options import spare_mac
 from ...engines.libvirt.spec import AUTOSTART, DOMAIN, PLACEMENT, STORAGE
 from ...engines.ovn.port import BRIDGE, port_name
@@ -53,20 +53,16 @@ class Place(NamedTuple):
 
 
 class GuestVms(Vms):
-    """VMs that change nothing that they share with the others: the CPU of each node, and constraints for it."""
+    """VMs that change nothing that they share with the others: the CPU of each node."""
 
     @cached_property
     def wanted_cpus(self) -> dict[str, str]:
         """Return the CPUs as they are."""
         return self.node_cpus
 
-    def whole(self, item: Object, power: str | None) -> Object:
-        """Keep a guest out of the constraint of all VMs that can't move to the same nodes."""
-        return super().whole(item, power) | {"closed": set()}
-
-    def place(self, new: set[str]) -> Wanted:
-        """Suggest no node, because each guest prefers one."""
-        return []
+    def measure(self) -> dict[str, NodeLoad]:
+        """Leave the load aside, because each guest prefers a node."""
+        return {}
 
 
 def apply_domains(resource: type[Resource], items: list[Object], **params: object) -> None:
@@ -244,7 +240,7 @@ class Guests:
 
 
 def undefine(domain: Any) -> bool:
-    """Remove a domain that Pacemaker doesn't manage, if it has our mark; return whether it has."""
+    """Remove a domain that is not highly available, if it has our mark; return whether it has."""
     with explained(f"domain {domain.name()}"):
         if not mark.is_guest(domain.name(), domain.UUIDString()):
             return False

@@ -10,7 +10,7 @@ that has been given, it lets that run. Otherwise, it deletes what an earlier att
 from __future__ import annotations
 
 from ...base.module import acting
-from ...cluster.pacemaker.vm import Vms
+from ...cluster.ha.vm import Vms
 from ...verbs.move_to_cluster.receive import receive
 
 # What the step calls. Ansible only sends a node the code that a module imports.
@@ -18,7 +18,7 @@ RESOURCES = (Vms,)
 PLACE = {
     # At which the source reaches this node.
     "address": {"type": "str", "required": True},
-    # For vm_steps: the call that gives the VM to Pacemaker.
+    # For vm_steps: the call that makes the VM highly available.
     "step": {"type": "dict", "required": True},
     # What to return when the VM has arrived.
     "declared": {"type": "dict", "default": {}},

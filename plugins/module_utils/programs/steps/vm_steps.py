@@ -8,9 +8,9 @@ from __future__ import annotations
 from ...base.calls import act
 from ...base.module import Entry
 from ...base.resource import Object
+from ...cluster.ha.vm import Vms
 from ...cluster.operations.declared import Declared
 from ...cluster.operations.steps import perform
-from ...cluster.pacemaker.vm import Vms
 from ...cluster.vms.domain import Domains
 from ...cluster.volumes.assignment import Assignments
 from ...cluster.volumes.base_images import NodeImages

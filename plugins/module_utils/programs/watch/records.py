@@ -7,17 +7,22 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from ...cluster.ha import stored
 from ...engines.store.interface import NO_REVISION, Store
 from .watcher import Watcher
 
 # By the name of their news.
 TABLES = {"registry": "cairn.vms", "backups": "cairn.backups", "mirrors": "cairn.mirror"}
+TABLES |= {"ha": stored.TABLE, "reports": stored.REPORTS}
+
+# The manager replaces these at the first look, because a key that another node has reported would mislead.
+WHOLE = ("ha", "reports")
 
 
 class Records:
     """Reads a table only when its revision has changed. It outlasts connections, and so notices what went meanwhile."""
 
-    def __init__(self, watcher: Watcher, kinds: Iterable[str] = tuple(TABLES)) -> None:
+    def __init__(self, watcher: Watcher, kinds: Iterable[str] = ("registry", "backups", "mirrors")) -> None:
         self.watcher, self.kinds = watcher, tuple(kinds)
         # Both by home and kind.
         self.revisions: dict[tuple[str, str], int] = {}
@@ -40,5 +45,7 @@ class Records:
             news: dict[str, str | None] = dict.fromkeys(before.keys() - texts.keys())
             news |= {name: text for name, text in texts.items() if known is None or before.get(name) != text}
             self.revisions[home, kind], self.texts[home, kind] = revision, texts
-            if news or revision != NO_REVISION:
+            if known is None and kind in WHOLE:
+                self.watcher.say(**{kind: texts, "whole": True})
+            elif news or revision != NO_REVISION:
                 self.watcher.say(**{kind: news})

@@ -14,6 +14,7 @@ from .claims import claims
 from .domains import domains
 from .etcd import contents, members
 from .machine import machine, rules
+from .orders import orders
 from .pacemaker import fencings, pacemaker
 from .pools import pools
 from .routers import routers
@@ -23,7 +24,7 @@ LISTING_SECONDS = 600.0
 
 if __name__ == "__main__":
     watcher = Watcher()
-    for part in (machine, rules, domains, pacemaker, ceph, members, contents, routers, claims, readers):
+    for part in (machine, rules, domains, pacemaker, orders, ceph, members, contents, routers, claims, readers):
         watcher.start(part)
     # These take longer with each volume.
     for listing in (snapshots, pools):

@@ -15,7 +15,7 @@ from dataclasses import asdict
 from ...base.command import wait
 from ...base.resource import Change, Object, Resource, ResourceError, tell
 from ...cluster.ha.copies import allowed_nodes, follow_copies
-from ...cluster.ha.orders import retry_start
+from ...cluster.ha.orders import retry_starts
 from ...cluster.operations.claims import claim
 from ...cluster.operations.conflicts import Operation
 from ...engines.pools.drbd import moving, pairing, sides, table
@@ -37,7 +37,7 @@ PAUSE_SECONDS = 2.0
 
 
 def follow_records() -> None:
-    """Bring Pacemaker's constraints up to date now, for what comes next. The nodes' services would only do it soon."""
+    """Bring the VMs' records up to date now, for what comes next. The nodes' services would only do it soon."""
     with suppress(ResourceError):
         follow_copies()
 
@@ -155,5 +155,5 @@ def choose(params: Object, check_mode: bool) -> Object:
             for copy, _side in disputed:
                 sides.keep(copy)
             follow_records()
-            retry_start(vm)
+            retry_starts([vm])
     return {"changed": bool(disputed), "copies": [asdict(side) | {"usable": side.usable} for _copy, side in found]}

@@ -17,7 +17,6 @@ from pathlib import Path
 
 from ...engines.libvirt.arrival import FOREIGN, NAMESPACE
 
-# While a VM has a record, the agent does not take it for dead when its process is gone (vm.sh).
 RECORDS = Path("/run/cairn/migrations")
 STATUS, LOGS = Path("/run/libvirt/qemu"), Path("/var/log/libvirt/qemu")
 COPYING, SWITCHED = "copying", "switched"
@@ -30,7 +29,7 @@ WAITED = 60.0
 
 @dataclass
 class Record:
-    """A migration from this node: one line of words, which the agent reads in the shell."""
+    """A migration from this node, as one line of words."""
 
     name: str
     to: str
@@ -120,9 +119,13 @@ class Status:
         # (qemuMigrationSrcConfirmPhase, qemuProcessRecoverMigrationOut).
         self.committed |= job is not None and "phase='confirm3'" in job[0]
 
-    def ended_by_migration(self) -> bool:
-        """Whether libvirt has ended the guest's latest process because the target has all of it."""
+    def last_words(self) -> bytes:
+        """Return the end of what libvirt and the guest's latest process have logged."""
         with suppress(OSError), self.log.open("rb") as file:
             file.seek(max(file.seek(0, os.SEEK_END) - LOG_TAIL, 0))
-            return b"shutting down, reason=migrated" in file.read().rpartition(b"starting up")[2]
-        return False
+            return file.read().rpartition(b"starting up")[2].rstrip()
+        return b""
+
+    def ended_by_migration(self) -> bool:
+        """Whether libvirt has ended the guest's latest process because the target has all of it."""
+        return b"shutting down, reason=migrated" in self.last_words()

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The ports of a migrating guest in isolated networks.
 
-Private to the collection. The agent ocf:cairn:vm uses it, too.
+Private to the collection.
 """
 
 from __future__ import annotations

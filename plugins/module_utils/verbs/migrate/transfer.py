@@ -41,11 +41,11 @@ LOCAL = "qemu:///system"
 GLANCE, LOOK = 0.005, 0.25
 # Seconds that libvirt has to cancel a copy, and that the target has to answer afterwards.
 CANCEL, ANSWER = 5.0, 10.0
-# Seconds for which the start of the copy is tried. After that, the agent on the target does it.
+# Seconds for which the start of the copy is tried. After that, the service on the target does it.
 ADMIT = 20.0
 # Seconds after a copy should have been given up in which libvirt must have ended it.
 OVERDUE = 90.0
-# Seconds for which a guest that has moved stays claimed, unless Pacemaker has learned where it runs.
+# Seconds for which a guest that has moved stays claimed, unless the table says where it runs.
 HAND_OVER = 30.0
 WAITING = "waiting"
 KIB_PER_GIB = 2**20
@@ -85,8 +85,14 @@ def discard_own_copy(name: str) -> None:
 class Transfer:
     """The migration of one guest from this node. `run` carries it out; other threads may watch and cancel it."""
 
-    def __init__(self, record: Record, settings: Object) -> None:
-        """`settings` has the target's `address` and `uri`, `pause_ms`, `streams` and `start_timeout`."""
+    def __init__(self, record: Record, settings: Object, on_ready: Callable[[], None] | None = None) -> None:
+        """`settings` has the target's `address` and `uri`, `pause_ms`, `streams` and `start_timeout`.
+
+        With `on_ready`, it calls that when it has the VM, and then waits until its `turn` is set.
+        """
+        self.on_ready, self.is_ready, self.turn = on_ready, False, Event()
+        if on_ready is None:
+            self.turn.set()
         self.record, self.settings, self.status = record, settings, Status(record.name)
         self.pace = self._pace(0)
         # Why the guest has stayed; the first reason counts.
@@ -105,7 +111,7 @@ class Transfer:
 
     def state(self) -> str:
         """Return the stage, that it waits, or that libvirt hangs. libvirt may still complete the copy then."""
-        if self.waits and not self._ended.is_set():
+        if (self.waits or not self.turn.is_set()) and not self._ended.is_set():
             return WAITING
         hangs = self.record.stage != SWITCHED and time.monotonic() > self.pace.deadline + OVERDUE
         return HANGING if hangs else self.record.stage
@@ -135,7 +141,7 @@ class Transfer:
             self.done.set()
 
     def _keep_claim(self, *, begun: bool) -> None:
-        """Have the VM until Pacemaker knows where it runs. A copy that has `begun` is followed even without that."""
+        """Have the VM until the table says where it runs. A copy that has `begun` is followed even without that."""
 
         def waiting(reason: str) -> None:
             if self._ended.is_set() or (self.why and not begun):
@@ -176,10 +182,21 @@ class Transfer:
             # A snapshot may have lost its claim. A guest whose agent never confirms a thaw can move all the same.
             if not read_note(domain) or is_overdue(domain):
                 release_overdue(domain, (RESUME,))
+                self._wait_in_line()
                 return domain
             self.waits = f"the end of a snapshot of {self.record.name}"
             time.sleep(LOOK)
         raise ResourceError(self.why)
+
+    def _wait_in_line(self) -> None:
+        """Wait until the copy may begin. Raise ResourceError if cancelled."""
+        self.waits, self.is_ready = "", True
+        if self.on_ready:
+            self.on_ready()
+        while not (self.why or self.turn.wait(10 * GLANCE)):
+            pass
+        if self.why:
+            raise ResourceError(self.why)
 
     def _pace(self, gibibytes: float, *, plain: bool = False) -> pace.Pace:
         start = self.settings.get("start_timeout", pace.START)

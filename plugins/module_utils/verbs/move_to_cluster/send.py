@@ -18,7 +18,7 @@ from typing import Any
 
 from ...base.basics import running_domain
 from ...base.resource import Object, ResourceError, tell, warn
-from ...cluster.ha.orders import retry_start, want
+from ...cluster.ha.orders import retry_starts, want
 from ...cluster.ha.state import is_managed
 from ...cluster.operations import custody, identities
 from ...cluster.operations.claims import claim
@@ -33,7 +33,7 @@ from ...engines.pools.names import ADDRESSES, split
 from ...engines.pools.storage import Storage
 from ...engines.store.interface import Store
 from ...engines.store.opener import TIMEOUT_SECONDS, home_pool, options_here
-from ..migrate.service import settings_for
+from ..migrate.settings import settings_for
 from ..migrate.transfer import LOCAL
 from ..snapshot.passports import Passports
 from ..snapshot.records import list_snapshots
@@ -45,7 +45,7 @@ REPORT_SECONDS = 2.0
 
 
 def switch(vm: str, *, off: bool) -> None:
-    """Tell Pacemaker whether to run a VM. That only spares failed starts: the agent asks the record."""
+    """Tell the cluster whether to run a VM. That only spares failed starts: each start asks the record."""
     with suppress(ResourceError):
         want(vm, running=not off)
 
@@ -70,7 +70,7 @@ class Source:
         text = self.store.get(registry.OBJECT, [self.vm]).get(self.vm)
         if text is None or not is_managed(self.vm):
             raise ResourceError(
-                f"{self.vm} is not one of Pacemaker's VMs, and only those move to another cluster; remove its vm_node "
+                f"{self.vm} is not highly available, and only such VMs move to another cluster; remove its vm_node "
                 "or vm_ha: false, and run site.yml."
             )
         return text
@@ -193,7 +193,7 @@ class Source:
                 switch(self.vm, off=False)
             done = custody.conclude(self.store, ticket)
         if returns:
-            retry_start(self.vm)
+            retry_starts([self.vm])
         return done
 
     def step(self, params: Object) -> Move | None:

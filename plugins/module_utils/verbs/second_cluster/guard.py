@@ -15,6 +15,7 @@ from __future__ import annotations
 from ...base.command import ANY, run
 from ...base.formats import UnknownFormat
 from ...base.resource import Object, ResourceError
+from ...cluster.ha.orders import retry_starts
 from ...cluster.sites.record import Held, read_side, reason_to_stay_off
 from ...cluster.sites.site import SECONDS, SILENT, load_settings, other_site
 from ...engines.ceph.connection import Cluster
@@ -54,7 +55,7 @@ def remember_contact(value: str) -> None:
     # While Pacemaker starts, it can't remember anything; the next round tells it.
     run("attrd_updater", "--name", CONTACT, "--update", value, expected=ANY)
     if before is None:
-        run("crm_resource", "--cleanup", expected=ANY)
+        retry_starts()
 
 
 def share_contact(settings: Object) -> None:

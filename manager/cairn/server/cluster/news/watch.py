@@ -19,7 +19,7 @@ from cairn.server.cluster.news.domains import Definition
 from cairn.server.cluster.news.known import OUTDATED, Known
 from cairn.server.cluster.news.line import Line, News
 from cairn.server.cluster.news.machine import Machine
-from cairn.server.cluster.news.pacemaker import understand
+from cairn.server.cluster.news.pacemaker import understand, with_orders
 from cairn.server.cluster.news.saved import owner, read_snapshots
 from cairn.server.cluster.news.volumes import joined
 from cairn.server.cluster.ssh import Ssh
@@ -50,6 +50,8 @@ class Watch:
         self.heard: set[str] = set()  # engines that have spoken, or should have
         self.cib: str | None = None
         self.new_cib = asyncio.Event()
+        # The keys of the table of the VMs, and the reports of the nodes.
+        self.orders: dict[str, dict[str, str]] = {"ha": {}, "reports": {}}
 
     async def run(self) -> None:
         """Watch until the task is canceled."""
@@ -160,6 +162,10 @@ class Watch:
         if "cib" in news:
             self.cib = news["cib"]
             self.new_cib.set()
+        for kind in self.orders.keys() & news.keys():
+            texts = ({} if news.get("whole") else self.orders[kind]) | news[kind]
+            self.orders[kind] = {key: text for key, text in texts.items() if text is not None}
+            self.new_cib.set()
         if "ceph" in news or "etcd" in news:
             return self.hear_store(news)
         if "fencings" in news:
@@ -212,14 +218,18 @@ class Watch:
         self.order()
 
     async def read_cibs(self) -> None:
-        """Understand each new CIB, or the newest one if there are many."""
+        """Understand each new CIB and table of the VMs, or the newest ones if there are many."""
+        text, read = None, None
         while True:
             await self.new_cib.wait()
             self.new_cib.clear()
             status = None
             if self.cib:
                 try:
-                    status = await asyncio.to_thread(understand, self.cib)
+                    if read is None or text != self.cib:
+                        newest = self.cib
+                        text, read = newest, await asyncio.to_thread(understand, newest)
+                    status = await asyncio.to_thread(with_orders, read, **self.orders)
                 except Exception:
                     log.exception("Pacemaker's CIB can't be read")
             elif machine := self.known.machines.get(self.speaker):

@@ -7,6 +7,7 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.module_utils.base.units import natural
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.capacity.model import fits
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.table import Record
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import sleep
 
 from cairn.models import Loss, Place, Vm
@@ -22,7 +23,7 @@ class Places:
     def __init__(self, known: Known, status: Status, vm: Vm) -> None:
         self.known, self.status, self.vm = known, status, vm
         self.room = status.outlook
-        self.closed = self.room.closed.get(vm.name, set())
+        self.record = status.table.vms.get(vm.name, Record())
 
     def all(self, loss: Loss | None) -> Iterator[Place]:
         """Yield the nodes. `loss` is what would happen if the VM's node were lost."""
@@ -53,7 +54,7 @@ class Places:
             return
         if (pair := self.room.pairs.get(name)) and node not in pair:
             yield f"Only {names(sorted(pair))} have copies of its disks"
-        if node == self.room.stale.get(name):
+        if node == self.record.stale:
             yield "Its copy there is not current"
         if needs.among is not None and node not in needs.among:
             yield self.excluded(self.known.vms.get(name, {}), self.known.nodes.get(node, {}), node) or (
@@ -66,7 +67,7 @@ class Places:
                 if left.memory < needs.memory
                 else f"Has only {max(left.vcpus, 0):g} CPUs free"
             )
-        if node in self.closed and self.vm.node:
+        if node in self.record.closed and self.vm.node:
             yield f"Only after {name}'s next start: it uses CPU features that {node} doesn't have"
 
     def unusable(self, node: str) -> str:

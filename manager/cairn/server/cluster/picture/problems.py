@@ -67,7 +67,8 @@ def _cluster(known: Known, state: State) -> Iterator[Found]:
         yield from pacemaker.quorum_problems({"quorum": state.quorum})
         unwatched = {node.name: seen.nodes[node.name] for node in state.nodes if node.state == NodeState.UNWATCHED}
         yield from pacemaker.maintenance_problems({"maintenance": seen.maintenance, "nodes": unwatched})
-        yield from pacemaker.migration_problems({"halted": sleep.halted(seen.cib), "held": seen.outlook.held_by_hand})
+        yield from pacemaker.service_problems({"nodes": seen.nodes})
+        yield from pacemaker.migration_problems({"halted": sleep.halted(seen.cib)})
     elif answering and _watched(known) and "pacemaker" not in known.unheard:
         yield pacemaker.SILENT
     if answering and not state.storage.answers and known.unheard.isdisjoint(("ceph", "etcd")):
@@ -124,7 +125,7 @@ def _storage(known: Known, state: State) -> Iterator[Found]:
 
 def _vms(known: Known, state: State) -> Iterator[Found]:
     """Yield what is wrong with VMs."""
-    failures, left_paused = known.pacemaker.failures if known.pacemaker else {}, _left_paused(known, state)
+    off, left_paused = known.pacemaker.view.off if known.pacemaker else {}, _left_paused(known, state)
     unsettled = {note["vm"] for note in known.interrupted if note["hold"] != Hold.NOTHING}
     for vm in state.vms:
         settings = known.vms.get(vm.name, {})
@@ -145,7 +146,7 @@ def _vms(known: Known, state: State) -> Iterator[Found]:
         elif ours and (lost := _lost(known, state, vm.name, definition)) and (is_down or _is_listed(known, vm)):
             yield from vms.lost_problems(vm.name, lost)
         elif vm.state == VmState.FAILED:
-            yield pacemaker.not_started(vm.name, "Stopped", failures)
+            yield pacemaker.not_started(vm.name, off.get(vm.name, "no node can take it"))
         elif vm.state == VmState.STOPPED and wanted:
             yield from vms.power_problems(vm.name, "running", "stopped" if there else vms.UNDEFINED)
         elif wanted and settings.get("vm_power") != "paused" and vm.name in left_paused:
@@ -211,7 +212,7 @@ def _fencing(known: Known, state: State) -> Iterator[Found]:
 
 
 def _reserve(known: Known, state: State, losses: Sequence[Loss]) -> Iterator[Found]:
-    """Say whether the cluster could lose a node now. Pacemaker simulates that for each, which takes a run too long."""
+    """Say whether the cluster could lose a node now. That is worked out for each."""
     away = [node.name for node in state.nodes if node.state in AWAY]
     # No reserve would help those with local disks.
     pinned = known.pacemaker.outlook.pins if known.pacemaker else {}

@@ -93,7 +93,7 @@ class Vms:
         pending = STEPS.get(step(resource)) if resource else None
         if any(other.arrives for _other, other in self.domains.get(name, [])):
             return VmState.MIGRATING
-        # Pacemaker shows a VM on its node until it has cleaned up after a failure, also after that of a start.
+        # A VM that has failed stays on its node until the table knows.
         if resource and resource["failed"] and not (domain and domain.active):
             return VmState.FAILED
         if node:
@@ -103,7 +103,7 @@ class Vms:
         if resource["target_role"] == "Stopped":
             return VmState.STOPPED
         status = self.known.pacemaker
-        waits = status is not None and status.busy and not status.has_failed(name)
+        waits = status is not None and not status.view.is_given_up(name)
         return VmState.STARTING if waits else VmState.FAILED
 
     def running(self, node: str, domain: Domain | None, pending: VmState | None) -> VmState:
