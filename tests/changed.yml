@@ -135,6 +135,7 @@ also:
       - plugins/module_utils/{verbs/second_cluster/{guard,vm}.py,verbs/snapshot/{records,take}.py}
       - plugins/module_utils/{engines/pools/drbd/table.py,engines/pools/stored/table.py}
       - plugins/module_utils/{cluster/operations/{custody,records}.py,verbs/move_to_cluster/ticket.py}
+      - plugins/module_utils/{cluster/ha/{changeover,former,table}.py,programs/steps/changeover.py}
 
 # Only the first row that has a file counts, so narrow rows stand before wide ones. Name the one suite that proves the code best.
 # After these rows, tests/lab/NAME and molecule/NAME select test-NAME.
@@ -439,9 +440,9 @@ first:
     paths:
       - playbooks/{vm,steps}/*migrat*
       - plugins/*/migrat*
-      - plugins/module_utils/{cluster/pacemaker/{cib_migrations,migration,moves,underway}.py,engines/libvirt/arrival.py,verbs/migrate}
+      - plugins/module_utils/{cluster/ha/{requests,underway}.py,programs/vms/mover.py,engines/libvirt/arrival.py,verbs/migrate}
       - plugins/{*/verbs/migrations.py,*/vm_migration.py}
-      - plugins/module_utils/{cluster/ha/migration.py,cluster/pacemaker/{ownership,scope}.py,programs/command_line}
+      - plugins/module_utils/{cluster/ha/{migration,ownership,scope}.py,programs/command_line}
       - roles/ha/*/{*migrat*,cairn-move.service}
       - plugins/module_utils/engines/libvirt/release.py
       - tests/lab/harness/migrations.py
@@ -456,16 +457,17 @@ first:
     paths:
       - playbooks/{balance,wake,steps/wake}.yml
       - plugins/{*/balance*,*/ha/schedule.py}
-      - plugins/module_utils/{cluster/balance,cluster/pacemaker/{balance,capacity,sleep}.py,programs/schedule,programs/steps/awake_node.py}
+      - plugins/module_utils/{cluster/balance,cluster/ha/{balance,capacity}.py,cluster/pacemaker/sleep.py,programs/schedule,programs/steps/awake_node.py}
       - plugins/module_utils/cluster/capacity
       - roles/ha/*/*schedule*
   - {what: the UPS, run: ["test-field:power"], paths: ["plugins/*/ha/ups.py", "plugins/module_utils/programs/agent/power.py", "roles/ha/*/ups*"]}
   - what: fencing and the guard
     run: [test-outages]
     paths:
-      - plugins/module_utils/programs/agent/{elections.py,fence_*,guard.py,membership.py,silence.py,unfence.py,vm.py}
+      - plugins/module_utils/programs/agent/{elections.py,fence_*,guard.py,membership.py,roster.py,silence.py,unfence.py,vm.py}
+      - plugins/module_utils/{cluster/ha/{bell,placer,rules,settling,stored,table}.py,programs/vms}
       - plugins/module_utils/engines/node/{bmc,ipmi,redfish}.py
-      - roles/ha/{files/vm.sh,templates/cairn-guard*,templates/corosync*}
+      - roles/ha/{templates/cairn-guard*,templates/corosync*}
       - tests/lab/harness/{bad_line.py,injection.py,pauses.py,scenarios.py,trial.py,files/monitor.c}
   - what: rooms and witnesses
     run: [test-rooms]
@@ -480,7 +482,7 @@ first:
     paths:
       - playbooks/{rolling*,cluster_st*,*drain.yml,reboot.yml,steps/next_node.yml,store}
       - plugins/*/{cluster_node*,outdated*}
-      - plugins/module_utils/{cluster/pacemaker/drain.py,engines/node/{outdated,updates}.py,programs/agent/maintenance.py}
+      - plugins/module_utils/{cluster/ha/drain.py,engines/node/{outdated,updates}.py,programs/agent/maintenance.py}
   - what: keys and certificates
     run: ["test-field:secrets"]
     paths:

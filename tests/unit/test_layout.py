@@ -96,13 +96,10 @@ MAY_ASK_FOR_CEPH = {
 PACEMAKER_ITSELF = (
     "module_utils/cluster/pacemaker/*",
     "module_utils/cluster/ha/*",
-    # The service that makes the migrations for it, and the readers of its state.
-    *(f"module_utils/verbs/migrate/{name}.py" for name in ("holds", "mover", "service", "turns")),
+    # The node's service, and the readers of its state.
+    "module_utils/programs/vms/machine.py",
     "*/pacemaker.py",
-    # The modules whose work is in that package.
-    *(f"modules/{name}.py" for name in ("balance_info", "cib", "cluster_node*", "vm", "vm_power")),
-    *(f"{kind}/{name}.py" for kind in ("modules", "action") for name in ("migration", "settle")),
-    *(f"module_utils/programs/steps/{name}.py" for name in ("vm_receive", "vm_steps")),
+    "modules/cib.py",
 )
 # Membership, fencing, sleeping nodes, and the addresses of services.
 PACEMAKER_FOR_NODES = (
@@ -117,7 +114,6 @@ PACEMAKER_FOR_VMS = {
     "module_utils/programs/schedule/move.py",
     "module_utils/programs/schedule/need.py",
     "module_utils/programs/selftest/failover.py",
-    "module_utils/programs/selftest/guests.py",
     "plugin_utils/reports/status.py",
 }
 # What the files for nodes may not name.

@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.base.formats import UnknownFormat
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import table
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.sites.record import held, record_text
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.restic import Restic
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.restore.repository import NoBackup, open_disk
@@ -53,3 +54,8 @@ def test_a_newer_backup_is_not_restored(tmp_path: Path, monkeypatch: pytest.Monk
     monkeypatch.setattr(Restic, "run", lambda *_words, seconds: '{"format": 99}')
     with pytest.raises(UnknownFormat, match="The backup 621d7c33 has format 99"):
         Restic.__new__(Restic).manifest("621d7c33" * 8)
+
+
+def test_a_newer_table_of_the_vms_is_not_taken_for_an_empty_one() -> None:
+    with pytest.raises(UnknownFormat, match="The table of the VMs has format 99"):
+        table.parse({table.CLUSTER: '{"format": 99}'})

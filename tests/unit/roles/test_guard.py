@@ -101,6 +101,7 @@ def node(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Node]:
     )
     guard = load_program(AGENTS / "guard.py")
     monkeypatch.setattr(guard.membership, "RECORD", tmp_path / "membership")
+    monkeypatch.setattr(guard.roster, "PERMIT", tmp_path / "permit")
     tools = {"attrd_updater": f"cat {tmp_path}/said", "nft": f"cat > {tmp_path}/rules", "crm_mon": "echo '<none/>'"}
     for tool, does in tools.items():
         (tmp_path / tool).write_text(f"#!/bin/sh\n{does}\n")

@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.base import basics
+from ansible_collections.cairn.hci.plugins.module_utils.programs.agent.roster import Entry
 
 from tests.unit.programs import AGENTS, load_program
 
@@ -48,6 +49,10 @@ class Node:
         """Return the running VMs."""
         return {n: name for n, name in enumerate(self.vms) if self.off.get(name, self.now + 1) > self.now}
 
+    def entries(self) -> dict[str, Entry]:
+        """Return what the node's service has noted about its VMs."""
+        return {name: Entry("running", 1, 0, priority, 120, "") for name, (priority, _seconds) in self.vms.items()}
+
     def answer(self, *command: str, seconds: float = 0) -> str:
         """Replace the tools of NUT, Pacemaker and systemd."""
         self.meanwhile()
@@ -65,13 +70,6 @@ class Node:
                 for name in self.members
             )
             return f"<r><nodes>{found}</nodes></r>"
-        if "--scope resources" in line:
-            found = "".join(
-                f"<primitive id='vm-{name}' template='cairn-vm'><meta_attributes>"
-                f"<nvpair name='priority' value='{priority}'/></meta_attributes></primitive>"
-                for name, (priority, _seconds) in self.vms.items()
-            )
-            return f"<resources>{found}</resources>"
         self.commands.append(line.replace("--update ", "").replace("attrd_updater --name ", ""))
         return ""
 
@@ -104,6 +102,8 @@ def node(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Node:
     monkeypatch.setattr(power, "socket", SimpleNamespace(gethostname=lambda: OWN))
     monkeypatch.setattr(power, "KILLPOWER", tmp_path / "killpower")
     monkeypatch.setattr(power, "SHUT", tmp_path / "shut")
+    monkeypatch.setattr(power, "EVERYTHING", tmp_path / "everything")
+    monkeypatch.setattr(power.roster, "entries", found.entries)
     for name in ("stop", "processes"):
         monkeypatch.setattr(power, name, getattr(found, name))
     monkeypatch.setattr(basics, "attempt", lambda *command, **options: (True, found.answer(*command, **options)))
@@ -140,10 +140,11 @@ def test_vms_shut_down_by_priority_and_then_the_node(node: Node) -> None:
     assert not node.power.KILLPOWER.exists(), "without a UPS, none cuts its output"
     assert {path.name for path in node.power.SHUT.iterdir()} == node.vms.keys()
     assert seconds < 40
-    # In this order: Pacemaker learns that they are off, and stops.
+    # In this order: Pacemaker learns that they stay with this node, and stops.
     held, stopped = (next(n for n, one in enumerate(node.commands) if text in one) for text in ("cibadmin", "stop"))
     assert held < stopped
-    assert "^vm-(db1|web1|web2)$" in node.commands[held]
+    assert "^vms-node1$" in node.commands[held]
+    assert node.power.EVERYTHING.exists(), "the service must not start them again"
 
 
 def test_a_vm_that_ignores_its_shutdown_holds_up_nobody(node: Node) -> None:
@@ -259,7 +260,7 @@ def test_vms_that_were_not_asked_keep_running_when_the_mains_return(node: Node) 
     node.meanwhile = meanwhile
     node.run("--ups", *UPS)
     assert node.asked.keys() == {"web1"}
-    assert node.did("^vm-(web1)$")
+    assert not node.power.EVERYTHING.exists(), "the service starts web1 again"
     assert not node.did("poweroff")
     assert not node.did("stop pacemaker")
 

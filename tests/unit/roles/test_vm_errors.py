@@ -43,20 +43,19 @@ def refuse(monkeypatch, why):
 
 def test_a_guest_that_can_go_on_is_resumed(guest):
     domain, process = guest
-    assert vm.revive("web1", process.pid) == vm.SUCCESS
+    assert vm.revive("web1", process.pid) == ""
     assert (domain.state()[0], process.poll()) == (libvirt.VIR_DOMAIN_RUNNING, None)
 
 
-def test_an_internal_error_ends_the_guest_and_fails_the_monitor(guest, monkeypatch, capsys):
+def test_an_internal_error_ends_the_guest_and_says_why(guest, monkeypatch):
     refuse(monkeypatch, REFUSAL)
-    assert vm.revive("web1", guest[1].pid) == vm.FAILURE
+    assert vm.revive("web1", guest[1].pid).startswith("QEMU stopped it with an internal error")
     assert guest[1].wait(5) == -9
-    assert "ocf-exit-reason:QEMU stopped it with an internal error" in capsys.readouterr().err
 
 
 def test_a_busy_libvirt_restarts_nothing(guest, monkeypatch):
     refuse(monkeypatch, "Timed out during operation: cannot acquire state change lock")
-    assert vm.revive("web1", guest[1].pid) == vm.SUCCESS
+    assert vm.revive("web1", guest[1].pid) == ""
     assert guest[1].poll() is None
 
 
@@ -118,11 +117,11 @@ def test_after_an_io_error_the_timer_resumes_it_unless_only_a_restart_helps(gues
 
 
 @pytest.mark.parametrize(
-    "why", ["pacemaker", "storage", "virsh", "task", "work", power.ON_REQUEST, arrival.NAMESPACE, arrival.SWITCHING]
+    "why", ["cluster", "storage", "virsh", "task", "work", power.ON_REQUEST, arrival.NAMESPACE, arrival.SWITCHING]
 )
 def test_the_timer_leaves_a_guest_that_is_somebody_else_s(guest, bound, monkeypatch, why):
     domain, process = guest
-    if why == "pacemaker":
+    if why == "cluster":
         (processes.DEFINITIONS / "web1.xml").unlink()
     elif why == "storage":
         monkeypatch.setattr(revival, "members", lambda: Members(["node1"], [], {"web1": "node1"}))
@@ -154,5 +153,5 @@ def test_the_timer_leaves_a_guest_that_is_somebody_else_s(guest, bound, monkeypa
         (DIED + "cannot set up guest memory 'pc.ram'", "QEMU: cannot set up guest memory 'pc.ram'"),
     ],
 )
-def test_the_reason_fits_into_what_pacemaker_keeps(error, reason):
+def test_the_reason_is_one_line(error, reason):
     assert vm.exit_reason(error) == reason

@@ -1,4 +1,4 @@
-"""The resource agent starts no VM of which a migration has left a guest or a copy on another node."""
+"""A node starts no VM of which a migration has left a guest or a copy on another node."""
 
 from __future__ import annotations
 
@@ -56,17 +56,18 @@ def test_a_client_whose_node_does_not_answer_is_cut_off(site, monkeypatch):
     assert site.blocklist == [WATCHER]
 
 
-def test_the_target_starts_a_copy_that_the_source_could_not(site):
+def test_the_target_starts_a_copy_that_the_source_could_not(site, monkeypatch):
     copy = site.node2.createXML(marked(XML, running=True))
     copy.suspend()
-    assert site.agent.arrived("web1") == site.agent.SUCCESS
+    monkeypatch.setattr("sys.argv", ["vm.py", "arrived", "web1"])
+    assert site.agent.main() == 0
     assert (copy.state()[0], site.agent.ARRIVING in copy.XMLDesc()) == (libvirt.VIR_DOMAIN_RUNNING, False)
 
 
 def test_a_guest_that_has_lost_its_mark_outlives_a_pause(site, monkeypatch):
     guest = site.node2.createXML(marked(XML, running=True))
     monkeypatch.setattr("sys.argv", ["vm.py", "unmark", "web1"])
-    assert site.agent.main() == site.agent.SUCCESS
+    assert site.agent.main() == 0
     guest.suspend()
     assert site.agent.guest(site.node2, "web1") is not None
 
@@ -104,4 +105,4 @@ def test_only_a_guest_that_ceph_has_blocklisted_is_ended_after_an_io_error(site,
     calls = []
     monkeypatch.setattr(site.agent.ceph_disks, "LOGS", tmp_path)
     site.agent.end = lambda *guest: calls.append(guest)
-    assert (site.agent.resume("web1", 7), calls) == ((1, [("web1", 7)]) if ended else (0, []))
+    assert (bool(site.agent.resume("web1", 7)), calls) == (ended, [("web1", 7)] * ended)

@@ -151,7 +151,7 @@ class Nodes:
             return resource.converge(Images(self), params["images"], check)
         if module == "vm":
             others = {vm["name"] for vm in params["vms"]} - only.keys() if only else set()
-            return resource.converge(Vms(self, others | set(params.get("context", ()))), params["vms"], check)
+            return resource.converge(Vms(self, others), params["vms"], check)
         if module == "vm_rename":
             return self.rename(params["vms"][0]["name"], params["vms"][0]["to"], check=check)
         if module == "rbd_trash":

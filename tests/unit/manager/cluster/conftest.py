@@ -10,10 +10,11 @@ from pathlib import Path
 from typing import Any, cast
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.table import difference
 from cairn.models import Problem, State
 from cairn.server.cluster.news.known import Known
 from cairn.server.cluster.news.machine import Machine
-from cairn.server.cluster.news.pacemaker import Status, understand
+from cairn.server.cluster.news.pacemaker import Status, understand, with_orders
 from cairn.server.cluster.news.watch import Watch
 from cairn.server.cluster.picture.assemble import assemble
 from cairn.server.cluster.picture.problems import problems
@@ -72,7 +73,19 @@ class Recording:
     def cib(self, change: Callable[[str], str]) -> None:
         """Change Pacemaker's CIB."""
         self.watch.cib = change(self.watch.cib or "")
-        self.know(pacemaker=understand(self.watch.cib))
+        self.know(pacemaker=with_orders(understand(self.watch.cib), **self.watch.orders))
+
+    def record(self, vm: str, **changes: Any) -> None:
+        """Change the record of a VM."""
+        table = self.pacemaker.table.copy()
+        table.set(vm, **changes)
+        put, remove = difference(self.pacemaker.table, table)
+        self.hear_store(ha=put | dict.fromkeys(remove))
+
+    def hear_store(self, **news: Any) -> None:
+        """Hear news about the table of the VMs, or about the reports of the nodes."""
+        self.watch.hear("node1", {"at": 1, **news})
+        self.know(pacemaker=with_orders(self.pacemaker, **self.watch.orders))
 
     @property
     def state(self) -> State:

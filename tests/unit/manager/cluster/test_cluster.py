@@ -34,11 +34,11 @@ if "programs.watch.serial" in command:
 node = "node" + address[-1]
 news = [json.loads(line) for line in open("{recording}")]
 for name, one in news:
-    if name == node and not one.keys() & {{"cib", "ceph", "registry", "images"}}:
+    if name == node and not one.keys() & {{"cib", "ha", "reports", "ceph", "registry", "images"}}:
         print(json.dumps(one), flush=True)
 for order in source:
     for _, one in news if json.loads(order)["cluster"] else ():
-        if one.keys() & {{"cib", "ceph", "registry", "images"}}:
+        if one.keys() & {{"cib", "ha", "reports", "ceph", "registry", "images"}}:
             print(json.dumps(one), flush=True)
 """
 Test = Callable[[Cluster], Coroutine[Any, Any, None]]

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import asyncio
 import json
+import time
 from dataclasses import replace
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.table import Failure
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.claims import Entry
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.work import Hold, Job, Note
 from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.power import ON_REQUEST
@@ -95,16 +97,15 @@ def test_a_lost_volume_is_named_once_the_listing_is_current(healthy, monkeypatch
 
 
 def fail_to_start(healthy):
-    status = healthy.pacemaker
-    resources = status.resources | {"vm-db1": status.resources["vm-db1"] | {"failed": True}}
-    healthy.know(pacemaker=replace(status, resources=resources, failures={"vm-db1": "start on node2: no image"}))
+    failures = tuple(Failure(node, time.time()) for node in healthy.pacemaker.nodes) * 2
+    healthy.record("db1", node="", failures=failures, why="no image")
     healthy.watch.hear("node2", {"at": 5000, "domains": {}})
 
 
 def test_a_start_that_has_failed_does_not_run(healthy):
     fail_to_start(healthy)
     assert db1(healthy).state == VmState.FAILED
-    assert healthy.sentences == ["db1 is off, but should run: start on node2: no image."]
+    assert healthy.sentences == ["db1 is off, but should run: it has failed on node3: no image."]
 
 
 def test_the_vms_of_a_reader_that_hangs_are_unknown(healthy):

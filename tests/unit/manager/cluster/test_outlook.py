@@ -2,89 +2,71 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import capacity
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.members import Members
 from cairn.server.cluster.outlook.affinity import domains, strict
 from cairn.server.cluster.outlook.capacity import Free, nodes_for_pairs
-from cairn.server.cluster.outlook.losses import Losses, estimate, simulate
+from cairn.server.cluster.outlook.losses import loss_of
 from cairn.server.cluster.outlook.places import Places
 from cairn.server.cluster.picture.problems import problems
 
 from .conftest import Recording
-from .test_picture import attributes, away, drained
+from .test_picture import attributes, away, drain
 
 GIB = 1 << 30
 
 
 def sized(cluster: Recording, memory: int) -> None:
     """Give web1, web2 and db1 this many MiB each."""
-    cluster.cib(lambda cib: re.sub(r'name="memory" value="5\d\d"', f'name="memory" value="{memory}"', cib))
+    for name, vm in cluster.pacemaker.table.vms.items():
+        cluster.record(name, terms=vm.terms._replace(memory=memory << 20))
 
 
 def test_the_vms_of_a_lost_node_restart(healthy: Recording) -> None:
-    found = simulate(healthy.pacemaker, "node3")
+    found = loss_of(healthy.pacemaker, "node3")
     assert found.restarts.keys() == {"web1", "web2"}
     assert set(found.restarts.values()) <= {"node1", "node2"}
     assert found.off == []
     assert found.there == 2 * sum(node.memory for node in healthy.pacemaker.outlook.usable.values()) // 3
-    assert simulate(healthy.pacemaker, "node1").restarts == {}
+    assert loss_of(healthy.pacemaker, "node1").restarts == {}
 
 
 def test_vms_without_room_stay_off(healthy: Recording) -> None:
     # Each node has 21033 MiB, and node3 runs two VMs.
     sized(healthy, 10000)
-    assert simulate(healthy.pacemaker, "node2").off == []
-    healthy.cib(drained("node1"))
-    found = simulate(healthy.pacemaker, "node3")
+    assert loss_of(healthy.pacemaker, "node2").off == []
+    drain(healthy, "node1")
+    found = loss_of(healthy.pacemaker, "node3")
     assert (len(found.restarts), len(found.off)) == (1, 1)
     [problem] = problems(healthy.known, healthy.state, [found])
     assert problem.text == "Until node1 is back, losing another node would leave 1 VM off."
 
 
 def test_a_vm_that_is_being_stopped_needs_no_room(healthy):
-    role = '"cairn-meta.target-role-web1" name="target-role" value='
-    healthy.cib(lambda cib: cib.replace(f'{role}"Started"', f'{role}"Stopped"'))
+    healthy.record("web1", wanted=False)
     for node in healthy.pacemaker.nodes:
-        assert simulate(healthy.pacemaker, node).off == []
-    assert estimate(healthy.pacemaker.outlook, "node3").restarts.keys() == {"web2"}
+        assert loss_of(healthy.pacemaker, node).off == []
+    assert loss_of(healthy.pacemaker, "node3").restarts.keys() == {"web2"}
 
 
 def test_without_a_quorum_nothing_restarts(healthy: Recording) -> None:
     healthy.cib(away("node1"))
-    assert simulate(healthy.pacemaker, "node3").off == ["web1", "web2"]
-    assert estimate(healthy.pacemaker.outlook, "node3") == simulate(healthy.pacemaker, "node3")
+    assert loss_of(healthy.pacemaker, "node3").off == ["web1", "web2"]
 
 
-def test_the_estimates_for_all_nodes_read_the_cib_once(healthy: Recording, monkeypatch: pytest.MonkeyPatch) -> None:
-    read, size_of, losses = [], capacity.size_of, Losses(lambda _changed: None)
-    monkeypatch.setattr(capacity, "size_of", lambda element: read.append(element) or size_of(element))
-    status = healthy.pacemaker
-    assert [losses.get(status, node).off for node in status.nodes] == [[], [], []]
-    assert len(read) == len(set(read)) > len(status.nodes)
-    healthy.cib(away("node1"))
-    assert losses.get(healthy.pacemaker, "node3").off == ["web1", "web2"]
-
-
-def test_the_estimate_is_like_pacemaker(healthy: Recording) -> None:
-    sized(healthy, 10000)
-    for node in ("node1", "node2", "node3"):
-        assert estimate(healthy.pacemaker.outlook, node).off == simulate(healthy.pacemaker, node).off
-
-
-def test_the_estimate_chooses_the_emptiest_node_that_takes_vms(healthy):
-    assert estimate(healthy.pacemaker.outlook, "node3").restarts["web1"] == "node1"
-    healthy.cib(drained("node1"))
-    assert estimate(healthy.pacemaker.outlook, "node3").restarts == {"web1": "node2", "web2": "node2"}
+def test_a_vm_restarts_on_the_emptiest_node_that_takes_vms(healthy):
+    assert loss_of(healthy.pacemaker, "node3").restarts["web1"] == "node1"
+    drain(healthy, "node1")
+    assert loss_of(healthy.pacemaker, "node3").restarts == {"web1": "node2", "web2": "node2"}
 
 
 def places(cluster: Recording, vm: str) -> Iterator[tuple[bool, str]]:
     [found] = [one for one in cluster.state.vms if one.name == vm]
-    lost = simulate(cluster.pacemaker, found.node)
+    lost = loss_of(cluster.pacemaker, found.node)
     for place in Places(cluster.known, cluster.pacemaker, found).all(lost):
         yield place.possible, place.text
 
@@ -122,7 +104,7 @@ def test_a_witness_has_no_room(healthy: Recording) -> None:
 
 def test_why_a_vm_may_not_run_somewhere(healthy: Recording) -> None:
     sized(healthy, 12000)
-    healthy.cib(drained("node1"))
+    drain(healthy, "node1")
     assert list(places(healthy, "web1")) == [
         (False, "Drained. web1 returns afterwards"),
         (False, "Has only 8.8 GiB free"),
@@ -168,5 +150,5 @@ def test_vms_that_must_be_apart_need_more_room(healthy: Recording) -> None:
     apart: dict[str, Any] = {"vm_apart": ["all"], "vm_affinity_strict": True}
     healthy.know(vms={name: {**one, **apart} for name, one in healthy.known.vms.items()})
     assert most(healthy, GIB)[0] == 0
-    healthy.know(pacemaker=replace(healthy.pacemaker, nodes={}))
+    healthy.know(pacemaker=replace(healthy.pacemaker, members=Members({}, {})))
     assert most(healthy, GIB) == (0, 0)

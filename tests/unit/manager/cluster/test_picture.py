@@ -11,6 +11,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.table import Table, Terms
 from ansible_collections.cairn.hci.plugins.module_utils.engines.tiny.mark import guest_uuid
 from ansible_collections.cairn.hci.plugins.module_utils.programs.watch.machine import addresses
 from cairn.models import Level, NodeState, VmState
@@ -38,10 +39,10 @@ def attributes(node: str, values: dict[str, str]) -> Callable[[str], str]:
     return lambda cib: cib.replace(start, start + pairs)
 
 
-def drained(node: str) -> Callable[[str], str]:
-    """Return a change of the CIB: a node takes no VMs, and web1 returns to it."""
-    home = f'<rsc_location id="drained-web1" rsc="vm-web1" node="{node}" score="15000"/></constraints>'
-    return lambda cib: attributes(node, {"standby": "on"})(cib).replace("</constraints>", home)
+def drain(cluster: Recording, node: str) -> None:
+    """A node takes no VMs, and web1 returns to it."""
+    cluster.cib(attributes(node, {"standby": "on"}))
+    cluster.record("web1", home=node)
 
 
 def states(cluster: Recording) -> dict[str, tuple[str, str]]:
@@ -107,12 +108,16 @@ def test_pacemaker_was_left_in_maintenance_mode(healthy: Recording) -> None:
     assert "crm_attribute -n maintenance-mode -D" in sentence
 
 
-def test_a_vm_was_banned_by_hand(healthy: Recording) -> None:
-    ban = '<rsc_location id="cli-ban-vm-db1-on-node3" rsc="vm-db1" node="node3" score="-INFINITY"/>'
-    healthy.cib(lambda cib: cib.replace("</constraints>", f"{ban}</constraints>"))
-    (problem,) = healthy.problems
-    assert (problem.about, problem.level) == ("db1", Level.WARNING)
-    assert "crm_resource -r vm-db1 --clear" in problem.text
+def test_a_node_whose_service_is_dead(healthy: Recording) -> None:
+    monitor = r'(id="vms-node2_monitor_10000"[^>]*?)rc-code="0"'
+    healthy.cib(lambda cib: re.sub(monitor, r'\1rc-code="1"', cib))
+    assert healthy.sentences == ["node2 neither starts nor watches VMs; see 'systemctl status cairn-migrate' there."]
+
+
+def test_the_table_of_another_node_replaces_all_that_was_heard(healthy: Recording) -> None:
+    keys = {key.replace("node2", "node1"): text for key, text in healthy.watch.orders["ha"].items()}
+    healthy.hear_store(ha=keys, whole=True)
+    assert healthy.pacemaker.table.places() == {"db1": "node1", "web1": "node3", "web2": "node3"}
 
 
 def test_a_vm_that_runs_twice(healthy: Recording) -> None:
@@ -149,9 +154,8 @@ def test_a_lost_node(healthy: Recording) -> None:
 
 
 def test_a_node_that_returns_does_not_have_its_old_vms(healthy: Recording) -> None:
-    status = healthy.pacemaker
-    moved = {**status.resources, "vm-db1": {**status.resources["vm-db1"], "nodes": ["node1"]}}
-    healthy.know(pacemaker=replace(status, resources=moved))
+    healthy.record("db1", node="node1")
+    healthy.hear_store(reports={"node1": healthy.watch.orders["reports"]["node2"]})
     healthy.watch.hear("node2", None)
     figures = {"cpus": 2, "busy": 1, "time": 9, "memory": GIB, "available": GIB, "booted": 1, "links": {}}
     healthy.watch.hear("node2", {"at": 9, "machine": figures | {"pacemaker": False}})
@@ -170,7 +174,7 @@ def test_without_most_nodes_there_is_no_quorum(healthy: Recording) -> None:
 
 
 def test_maintenance(healthy: Recording) -> None:
-    healthy.cib(drained("node1"))
+    drain(healthy, "node1")
     assert healthy.state.nodes[0].state == NodeState.DRAINED
     assert {vm.name: vm.home for vm in healthy.state.vms} == {"db1": "", "web1": "node1", "web2": ""}
     assert healthy.problems == []
@@ -214,17 +218,18 @@ def test_a_vm_moves(healthy: Recording) -> None:
     assert states(healthy)["web1"] == ("running", "node1")
 
 
-@pytest.mark.parametrize(("target", "state"), [("Stopped", "stopped"), ("Started", "failed")])
-def test_a_vm_that_is_off(healthy: Recording, target: str, state: str) -> None:
+@pytest.mark.parametrize(
+    ("record", "state"),
+    [({"wanted": False}, "stopped"), ({}, "starting"), ({"terms": Terms(memory=100 * GIB)}, "failed")],
+)
+def test_a_vm_that_is_off(healthy: Recording, record: dict[str, Any], state: str) -> None:
     change(healthy, "node3", "web1")
-    history = r'<lrm_resource id="vm-web1".*?</lrm_resource>'
-    role = '"cairn-meta.target-role-web1" name="target-role" value='
-    healthy.cib(lambda cib: re.sub(history, "", cib, flags=re.DOTALL).replace(f'{role}"Started"', f'{role}"{target}"'))
+    healthy.record("web1", node="", **record)
     assert states(healthy)["web1"] == (state, "")
 
 
 def test_a_vm_is_off_because_it_has_lost_a_disk(healthy: Recording) -> None:
-    test_a_vm_that_is_off(healthy, "Stopped", "stopped")
+    test_a_vm_that_is_off(healthy, {"wanted": False}, "stopped")
     assert healthy.sentences == ["web1 is off, but should run."]
     saved = healthy.known.saved
     healthy.know(saved=saved.learn({"disks": [one for one in saved.disks or () if one != "vms/web1.disk0"]}))
@@ -292,7 +297,8 @@ def many(small: Known, nodes: int, vms: int) -> Known:
             name: replace(domain, vm=domain.vm.model_copy(update={"name": name, "node": one.name})) for name in names
         }
     places: dict[str, Any] = {name: one.name for one in machines.values() for name in one.domains}
-    resource = status.resources["vm-web1"]
+    record, members = status.table.vms["web1"], status.members
+    records = {vm: record._replace(node=node) for vm, node in places.items()}
     return replace(
         small,
         machines=machines,
@@ -300,8 +306,11 @@ def many(small: Known, nodes: int, vms: int) -> Known:
         vms=dict.fromkeys(places, VM),
         pacemaker=replace(
             status,
-            nodes=dict.fromkeys(machines, status.nodes["node1"]),
-            resources={f"vm-{vm}": resource | {"nodes": [node]} for vm, node in places.items()},
+            members=replace(members, nodes=dict.fromkeys(machines, members.nodes["node1"])),
+            table=Table(records, dict.fromkeys(machines, status.table.node("node1")), active=True),
+            reports={
+                name: {"vms": dict.fromkeys(one.domains, (record.turn, "running"))} for name, one in machines.items()
+            },
         ),
         registry=dict.fromkeys(places, small.registry["web1"]),
     )

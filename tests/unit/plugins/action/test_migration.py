@@ -6,7 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.cairn.hci.plugins.action import migration
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cib_migrations
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import ownership
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import run_lock
 
 
@@ -21,4 +21,4 @@ def test_one_process_says_that_the_run_has_ended(monkeypatch, tmp_path, cancel, 
     action.run_module = lambda _module, args, _variables: args
     first, second = (action.perform({"inventory_hostname": "node1"}) for _task in range(2))
     assert (first, len(commands)) == (second, processes)
-    assert all(one.endswith(cib_migrations.owner_named(first["run"])) for one in commands)
+    assert all(one.endswith(ownership.owner_named(first["run"])) for one in commands)

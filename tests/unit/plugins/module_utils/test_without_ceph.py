@@ -10,8 +10,8 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.cluster_nodes import ClusterNodes
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.cluster import judge
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.node import ClusterNodes
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.state import etcd as look_etcd
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.state import health, redundancy
 from ansible_collections.cairn.hci.plugins.module_utils.engines import etcd as client

@@ -97,7 +97,7 @@ def test_a_limited_run_starts_and_changes_no_other_vm(world):
 
     def powers(**limits):
         given = calls(steps.CLUSTER, **limits)["vm"]
-        return {vm["name"]: vm["power"] for vm in given["vms"] if vm["name"] not in given.get("context", ())}
+        return {vm["name"]: vm["power"] for vm in given["vms"]}
 
     assert powers() == {"db1": "running", "web1": "running"}
     assert powers(powered=["db1"]) == {"db1": "running", "web1": None}

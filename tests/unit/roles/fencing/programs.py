@@ -31,6 +31,7 @@ NAMES = (
     "etcd_mark",
     "mark",
     "processes",
+    "roster",
     "unfence",
     "membership",
     "elections",
@@ -270,6 +271,7 @@ SURROUNDINGS = {
     "elect_away_from": lambda _lost: here().cluster.ceph.elect(),
     "ask_own": lambda *_question, **_options: f'{{"objecter": {{"map_epoch": {here().epoch}}}}}',
     "watch": nothing,
+    "roster": Names(revoke_permit=nothing),
 }
 
 

@@ -1,4 +1,4 @@
-"""The store, two pools, libvirt, Pacemaker and the repository over a World. All above them is the real code."""
+"""The store, two pools, libvirt, the service and the repository over a World. All above them is the real code."""
 
 from __future__ import annotations
 
@@ -14,9 +14,14 @@ from xml.etree import ElementTree as ET
 import libvirt
 from ansible_collections.cairn.hci.plugins.module_utils.base import basics, resource
 from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.capacity.model import NodeSize
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import bell, outcome, rules, stored
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.members import Members
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.table import difference
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.view import RUNNING
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.vm import Vms
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations import claims, stamps, work
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cli, outcome
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.vm import Vms, powers
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.engines import etcd
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools import copying, storage
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.capabilities import CAPABILITIES, Capabilities
@@ -388,18 +393,29 @@ LIBVIRT = Names(listAllDomains=domains, lookupByName=look_up, createXML=create, 
 
 
 def transition():
-    """Pacemaker has its agent stop and start VMs."""
-    world = Here.world
-    wanted = powers(ET.fromstring(world.cib))
-    for name in [name for name in world.guests if wanted.get(name) != "running" and name not in world.bound]:
-        with world.process(f"Pacemaker stops {name}"):
+    """The node's service stops and starts VMs, and says so."""
+    world, before = Here.world, stored.read(MemoryStore())
+    table = before.copy()
+    wanted = [name for name, vm in table.vms.items() if vm.wanted]
+    for name in [name for name in world.guests if name not in wanted and name not in world.bound]:
+        with world.process(f"the service stops {name}"):
             agent.ask_to_stop(name)
-    for name in [name for name, power in wanted.items() if power == "running" and name not in world.guests]:
-        with world.process(f"Pacemaker starts {name}"):
+    for name in [name for name in wanted if name not in world.guests]:
+        with world.process(f"the service starts {name}"):
             try:
-                agent.start(name)
+                agent.start(name, 0)
             except (agent.Failure, libvirt.libvirtError) as error:
                 world.history.append(f"which fails: {error}")
+    for name in before.vms:
+        if name in world.guests:
+            table.set(name, node=NODE)
+        elif table.vms[name].node:
+            rules.let_go(table, name)
+    with world.process("the service reports"):
+        if any(change := difference(before, table)):
+            MemoryStore().put(stored.TABLE, *change)
+        running = {name: (table.vms[name].turn, RUNNING) for name in table.on(NODE)}
+        world.tables[stored.REPORTS] = {NODE: json.dumps({"vms": running})}
 
 
 def autostart():
@@ -409,25 +425,11 @@ def autostart():
             create(Here.world.bound[name])
 
 
-def patch(_before, after):
-    if ET.tostring(after, "unicode") != Here.world.cib:
-        Here.world.write("change the CIB")
-        Here.world.cib = ET.tostring(after, "unicode")
+def await_powers(running, _seconds):
     transition()
-
-
-def monitor():
-    shown = ET.fromstring(f"<crm_mon><nodes><node name='{NODE}' online='true'/></nodes><resources/></crm_mon>")
-    for name, power in powers(ET.fromstring(Here.world.cib)).items():
-        role, target = ("Started" if on else "Stopped" for on in (name in Here.world.guests, power == "running"))
-        one = ET.SubElement(shown.find("resources"), "resource", id=f"vm-{name}", role=role, target_role=target)
-        one.extend([ET.Element("node", name=NODE)] if role == "Started" else [])
-    return shown
-
-
-def await_powers(wanted, *_more):
-    if late := [name for name, power in wanted.items() if (power == "stopped") == (name in Here.world.guests)]:
-        raise ResourceError(f"{late[0]} is not {wanted[late[0]]}")
+    if late := [name for name, on in running.items() if on != (name in Here.world.guests)]:
+        raise ResourceError(f"{late[0]} is not {'running' if running[late[0]] else 'stopped'}")
+    return {}
 
 
 class Repository:
@@ -522,6 +524,7 @@ class Os:
 
 
 SETTINGS = {"pool": "vms", "registry": "cairn.vms", "nodes": {NODE: {}}}
+MEMBERS = Members({NODE: {"online": True, "unclean": False}}, {NODE: NodeSize(NODE, 1 << 40, 64, 0, NODE)})
 BACKUPS = Settings("vms", [NODE], "memory", "secret", {"web1": {"backup": "daily"}}, False, "22:00-06:00", 0, {})
 # Each module gets those that it has a name for.
 SURROUNDINGS = {
@@ -535,13 +538,14 @@ SURROUNDINGS = {
     "write_all": lambda writes: [write() for write in writes],
     **dict.fromkeys(("connect", "connect_to"), lambda *_uri: LIBVIRT),
     "cluster_settings": lambda _pools: ("vms", [NODE]),
+    "read_members": lambda: MEMBERS,
     "read_settings": lambda: BACKUPS,
     "Restic": Repository,
     "inspect": Names(getsource=nothing),
     **dict.fromkeys(("run", "say"), nothing),
 }
 WHOLE_PACKAGES = (
-    *(f"cluster.{name}" for name in ("operations", "pacemaker")),
+    *(f"cluster.{name}" for name in ("operations", "ha")),
     *(f"verbs.{name}." for name in ("snapshot", "move_disk", "imports", "restore", "trash", "backup")),
     *(f"verbs.{name}" for name in ("export", "identities")),
     "programs.agent.settle",
@@ -553,10 +557,6 @@ SINGLE_FILES = (
     "engines.libvirt.release",
     "engines.libvirt.connection",
 )
-
-
-def cib():
-    return ET.fromstring(Here.world.cib)
 
 
 def listed_pools():
@@ -586,7 +586,8 @@ def install(monkeypatch):
             "options_here": lambda _seconds: {"timeout": 1},
         },
         settlers: {"members": lambda: Names(nodes=[NODE]), "options_here": lambda _seconds: {"timeout": 1}},
-        cli: {"query": cib, "configuration": cib, "patch": patch, "monitor": monitor, "wait_ready": nothing},
+        cli: {"wait_ready": nothing},
+        bell: {"ring": lambda _nodes: transition()},
         outcome: {"await_powers": await_powers},
         agent: {
             "settings": lambda: SETTINGS,

@@ -17,6 +17,8 @@ from random import Random
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError, converge
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import stored
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.table import NodeRecord, Record, Table
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.work import work_problems
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations import claims, identities, work
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.claiming import on_behalf_of
@@ -40,6 +42,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.verbs.move_disk import d
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.snapshot.find import VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.snapshot.records import list_snapshots
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
+
+from tests.unit.vm_table import keys_of
 
 from . import engines
 from .engines import KINDS, SIZE, Here, MemoryStore, timer, transition
@@ -228,14 +232,14 @@ def new_world(kind, is_running, operation, *, is_bound=False):
         world.pools["a"][name] = Disk(str(world.number()), SIZE, world.acknowledged)
     for disk in DISKS:
         world.pools["a"][f"gone.{disk}{TRASHED}1"] = Disk(str(world.number()), SIZE, world.acknowledged)
-    role = "<meta_attributes><nvpair name='target-role' value='Started'/></meta_attributes>"
-    resource = f"<primitive id='vm-web1' class='ocf' provider='cairn' type='vm'>{role}</primitive>"
+    table = Table(nodes={NODE: NodeRecord(up=True)}, active=True)
     if is_bound:
-        resource, world.bound, world.autostart = "", {"web1": definition_of(kind)}, {"web1"}
+        world.bound, world.autostart = {"web1": definition_of(kind)}, {"web1"}
         engines.autostart()
     else:
         registry.write_definitions(MemoryStore(), {"web1": definition_of(kind)}, [])
-    world.cib = f"<cib><configuration><resources>{resource}</resources><constraints/></configuration></cib>"
+        table.vms["web1"] = Record(wanted=True)
+    world.tables[stored.TABLE] = keys_of(table)
     transition()
     with world.process("beforehand"):
         backup()

@@ -58,7 +58,7 @@ class World:
     def __init__(self, kind):
         self.kind, self.now, self.numbers = kind, 1_800_000_000.0, 0
         self.tables, self.revisions, self.blobs = defaultdict(dict), defaultdict(int), {}
-        self.pools, self.guests, self.cib, self.backups = {"a": {}, "b": {}}, {}, "", []
+        self.pools, self.guests, self.backups = {"a": {}, "b": {}}, {}, []
         # The definitions that libvirt keeps of VMs of one node, and which of them start with it.
         self.bound, self.autostart = {}, set()
         # The guest's last acknowledged write, and the older ones to which a person has asked to return.

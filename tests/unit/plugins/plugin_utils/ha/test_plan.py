@@ -160,11 +160,9 @@ def test_the_token_grows_with_the_members(members: int, token: int) -> None:
     assert ha_plan.token(1000, members) == token
 
 
-@pytest.mark.parametrize(
-    ("vms", "nodes", "size"), [(0, 3, 1), (1000, 3, 1), (500, 16, 1), (1000, 16, 2), (2000, 32, 8)]
-)
-def test_pacemakers_messages_grow_with_the_cluster(vms: int, nodes: int, size: int) -> None:
-    assert ha_plan.ipc_buffer(vms, nodes) == size * 1024**2
+@pytest.mark.parametrize(("nodes", "limit"), [(1, 500), (12, 500), (16, 1000), (100, 30000)])
+def test_pacemakers_queues_grow_with_the_nodes(nodes: int, limit: int) -> None:
+    assert ha_plan.ipc_limit(nodes) == limit
 
 
 @pytest.mark.parametrize(
@@ -353,24 +351,11 @@ def test_remote_nodes_keep_three_voters(world: Any, members: int, leaving: list[
     assert ["would have a vote" in sentence for sentence in world.judge()[0]] == [True] * refused
 
 
-@pytest.mark.parametrize(
-    ("buffers", "vms_before", "nodes_before", "refused"),
-    [
-        ((None, None), 0, 0, False),
-        ((240, None), 1, 3, False),
-        ((239, 1000), 1, 3, True),
-        ((239, 1000), 2, 2, True),
-        # Only site.yml can raise the size, so it must run if the cluster doesn't grow.
-        ((239, 1000), 2, 3, False),
-    ],
-)
-def test_growth_beyond_the_buffer_in_effect(
-    cluster: Any, buffers: tuple[int | None, ...], vms_before: int, nodes_before: int, refused: bool
-) -> None:
-    peers = {f"node{number + 1}": {"online": False, "attributes": {}} for number in range(nodes_before)}
-    for facts, size in zip(cluster.facts.values(), buffers, strict=False):
-        facts["ha"] |= {"ipc_buffer": size, "vm_count": vms_before, "peers": peers}
-    assert ["rolling_reboot.yml" in sentence for sentence in cluster.judge()[0]] == [True] * refused
+@pytest.mark.parametrize("running", [True, False])
+def test_a_constraint_on_a_vm_is_refused_once_unless_it_is_in_an_old_copy_of_the_cib(cluster, running):
+    for facts in cluster.facts.values():
+        facts["ha"] |= {"running": running, "foreign_constraints": ["mine in Pacemaker refers to vm-web1"]}
+    assert sum("mine in Pacemaker" in sentence for sentence in cluster.judge()[0]) == running
 
 
 @pytest.mark.parametrize(("more", "timeout", "refused"), [(2, 5, False), (3, 5, True), (3, None, False)])

@@ -59,7 +59,12 @@ def test_all_is_well() -> None:
         ({"nodes__node2": {"online": False, "unclean": True}}, "node2 is lost and could not be fenced"),
         ({"nodes__node2": {"online": False, "unclean": False}}, "node2 is not in the cluster"),
         ({"resources__fence_storage": {"role": "Stopped", "nodes": []}}, "fence device fence-storage does not work"),
-        ({"resources__vm_web1": {"role": "Stopped", "nodes": []}}, "web1 is Stopped in Pacemaker"),
+        ({"resources__vm_web1": {"role": "Stopped", "nodes": []}}, "web1 is off, but should run: it was switched"),
+        (
+            {"resources__vm_web1": {"role": "Stopped", "nodes": []}, "off": {"web1": "the cluster is stopped"}},
+            "web1 is off, but should run: the cluster is stopped.",
+        ),
+        ({"nodes__node2": WELL["nodes"]["node2"] | {"standby": False, "failed": True}}, "node2 neither starts nor"),
         ({"resources__vm_web1": {"role": "Started", "nodes": ["node2"]}}, "web1 is on node2, where it may not run"),
         ({"stale_locks": [{"image": "web1.disk0", "vm": "web1", "owner": "10.0.0.2"}]}, "web1.disk0 is locked by"),
     ],
@@ -80,12 +85,27 @@ def test_one_sentence_each(changes: dict[str, Any], words: str) -> None:
     ],
     ids=["works again", "fails now", "never came back", "given up", "is meant to be off"],
 )
-@pytest.mark.parametrize("name", ["vm-web1", "fence-storage"])
-def test_only_what_does_not_work_now_has_failed(name: str, changes: dict[str, Any], failed: bool) -> None:
+@pytest.mark.parametrize(
+    ("name", "words"), [("vm-web1", "web1 has failed"), ("fence-storage", "fence-storage failed:")]
+)
+def test_only_what_does_not_work_now_has_failed(name: str, words: str, changes: dict[str, Any], failed: bool) -> None:
     resources = deepcopy(WELL["resources"]) | {name: WELL["resources"][name] | changes}
-    found = problems(resources=resources, failures={name: "start on node1: timed out", "vm-gone": "stop on node1: 1"})
-    assert any(sentence.startswith(f"{name} failed: start on node1: timed out;") for sentence in found) is failed
-    assert not any("vm-gone" in sentence for sentence in found)
+    found = problems(resources=resources, failures={name: "on node1: timed out", "vm-gone": "on node1: 1"})
+    assert any(sentence.startswith(f"{words} on node1: timed out;") for sentence in found) is failed
+    assert not any("gone" in sentence for sentence in found)
+
+
+def test_a_node_that_lets_go_of_its_vms_has_not_failed():
+    leaving = {"online": True, "unclean": False, "standby": True, "failed": True}
+    blocked = {"role": "Started", "nodes": ["node2"], "failed": True, "blocked": True}
+    found = problems(nodes__node2=leaving, resources__vms_node2=blocked, failures={"vms-node2": "stop on node2"})
+    assert found == problems(nodes__node2=leaving | {"failed": False})
+
+
+def test_no_vm_is_missed_while_the_store_is_silent():
+    resources = {"fence-storage": WELL["resources"]["fence-storage"]}
+    assert len(problems(resources=resources)) == 2
+    assert problems(resources=resources, vms_known=False) == []
 
 
 @pytest.mark.parametrize(("node", "counts"), [("node2", True), ("omitted", False)])
@@ -174,14 +194,24 @@ def test_softdog_is_not_a_watchdog(tmp_path: Path) -> None:
     assert watchdogs(tmp_path) == [{"path": f"{tmp_path}/dev/watchdog1", "identity": "iTCO_wdt"}]
 
 
-def test_the_buffer_that_pacemaker_was_started_with(tmp_path: Path) -> None:
-    assert report(tmp_path)["ipc_buffer"] is None
-    texts = {
-        "sys/fs/cgroup/system.slice/pacemaker.service/cgroup.procs": "11\n12\n",
-        "proc/12/environ": "LANG=C\0PCMK_ipc_buffer=2097152\0",
-    }
-    write_files(tmp_path, texts)
-    assert report(tmp_path)["ipc_buffer"] == 2097152
+@pytest.mark.parametrize(
+    ("constraint", "instead"),
+    [
+        ('<rsc_location id="mine" rsc="vm-web1" node="node1" score="5"/>', "vm_nodes or vm_prefer"),
+        ('<rsc_location id="mine" rsc-pattern="^vm-w" node="node1" score="5"/>', "vm_nodes or vm_prefer"),
+        ('<rsc_colocation id="mine" rsc="address" with-rsc="vm-web1" score="5"/>', "vm_apart or vm_together"),
+        ('<rsc_order id="mine" first="vm-web1" then="address"/>', "vm_start_after"),
+        ('<rsc_location id="mine" rsc="address" node="node1" score="5"/>', ""),
+        ('<rsc_location id="cairn-nodes-web1" rsc="vm-web1" node="node1" score="5"/>', ""),
+    ],
+)
+def test_a_constraint_on_a_vm_of_a_release_1_is_named_with_what_replaces_it(tmp_path, constraint, instead):
+    resources = '<resources><primitive id="vm-web1" template="cairn-vm"/><primitive id="address"/></resources>'
+    cib = f"<cib><configuration>{resources}<constraints>{constraint}</constraints></configuration></cib>"
+    write_files(tmp_path, {"var/lib/pacemaker/cib/cib.xml": cib})
+    assert [f"say it with {instead}," in one for one in report(tmp_path)["foreign_constraints"]] == [True] * bool(
+        instead
+    )
 
 
 def test_whether_the_daemon_of_a_remote_node_runs(tmp_path: Path) -> None:

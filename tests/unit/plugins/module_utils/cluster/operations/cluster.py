@@ -1,4 +1,4 @@
-"""The simulated cluster: nodes, processes, VMs, and a small Pacemaker. It fails as soon as an invariant is broken."""
+"""The simulated cluster: nodes, processes, VMs, and a small service. It fails as soon as an invariant is broken."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from random import Random
 from types import SimpleNamespace as Names
 
 from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.table import Record
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.names import RECORD
 from ansible_collections.cairn.hci.plugins.module_utils.programs.agent import vm as agent
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.migrate.journal import SWITCHED
@@ -63,7 +64,7 @@ class Process:
 
 
 class Vm:
-    """`guests` are its QEMU processes by node; `off`, `home` and `pending` are what Pacemaker knows."""
+    """`guests` are its QEMU processes by node; `off`, `home` and `pending` are what the table says."""
 
     def __init__(self, cluster, name, home):
         random = cluster.random
@@ -116,16 +117,10 @@ class Vm:
             del self.guests[node]
             self.wake()
 
-    # -- Pacemaker
+    # -- the table, and the starts and stops of cairn-migrate.service
 
-    def shown(self):
-        nodes, target = [self.home.name] if self.home else [], "Stopped" if self.off else "Started"
-        return {
-            "role": "Started" if nodes else "Stopped",
-            "nodes": nodes,
-            "pending": self.pending,
-            "target_role": target,
-        }
+    def record(self):
+        return Record(wanted=not self.off, node=self.home.name if self.home else "", evicted=self.pending or "")
 
     def wake(self):
         if self.driver is None or not self.driver.alive:
@@ -174,7 +169,7 @@ class Vm:
         let_run(self, self.guests[node])
         return True
 
-    # -- cairn-migrate.service
+    # -- its migrations
 
     def migrate(self, record, *, begun=False):
         settings = {"address": "", "uri": f"qemu+tls://{record.to}/system", "pause_ms": 300, "streams": 1}

@@ -1,4 +1,4 @@
-"""Puts the simulated cluster in place of the operating system, Ceph, libvirt and Pacemaker's tools.
+"""Puts the simulated cluster in place of the operating system, Ceph, libvirt, Pacemaker and the table of the VMs.
 
 Whatever the real code calls then acts for the process that runs.
 """
@@ -15,8 +15,11 @@ from types import SimpleNamespace as Names
 
 from ansible_collections.cairn.hci.plugins.module_utils.base import basics, command
 from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import powered_vms
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.members import Members
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.table import Table
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.view import RUNNING
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations import claiming, claims, stamps, work
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import moves, power
 from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt import connection, release
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools import storage
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.ceph import pool as ceph_pool
@@ -223,8 +226,8 @@ class Finder(find.VmFinder):
         return {name: definition(vm) for name, vm in here().cluster.vms.items()}
 
     def _homes(self):
-        shown, nodes = monitor(), here().cluster.nodes
-        return {name: moves.running_on(one) for name, one in shown.items()}, {n for n in nodes if nodes[n].alive}
+        vms, nodes = read_table().vms, here().cluster.nodes
+        return {name: one.node or None for name, one in vms.items()}, {n for n in nodes if nodes[n].alive}
 
 
 class Record(journal.Record):
@@ -238,29 +241,39 @@ class Record(journal.Record):
         return self.name in here().host.records
 
 
-def monitor():
+def read_table(_store=None):
     here().step()
-    return {name: vm.shown() for name, vm in here().cluster.vms.items()}
+    return Table({name: vm.record() for name, vm in here().cluster.vms.items()}, active=True)
 
 
-def patch(_before, off):
+def read_members():
+    """A lost node counts as online for as long as it has VMs."""
+    return Members({name: {"online": True} for name in here().cluster.nodes}, {})
+
+
+def reports(_store):
+    return {node: {"vms": dict.fromkeys(here().cluster.vms, (0, RUNNING))} for node in here().cluster.nodes}
+
+
+def switch(running):
     here().step()
-    for name in sorted(off):
+    for name in sorted(running):
         vm = here().cluster.vms[name]
-        vm.touch("Pacemaker: stop" if off[name] else "Pacemaker: start")
-        vm.off = off[name]
+        vm.touch("the table: start" if running[name] else "the table: stop")
+        vm.off = not running[name]
         vm.wake()
 
 
-def await_powers(powers, _since, _seconds):
+def await_powers(running, _seconds):
     vms = here().cluster.vms
 
     def settled():
-        return all(not vms[name].pending and vms[name].off != bool(vms[name].home) for name in powers)
+        return all(not vms[name].pending and vms[name].off != bool(vms[name].home) for name in running)
 
     command.wait(settled, 40)
-    if late := sorted(name for name in powers if (powers[name] == "stopped") == bool(vms[name].home)):
-        raise ResourceError(f"{late[0]} is not {powers[late[0]]}")
+    if late := sorted(name for name in running if running[name] != bool(vms[name].home)):
+        raise ResourceError(f"{late[0]} is not {'running' if running[late[0]] else 'stopped'}")
+    return {}
 
 
 def systemd(*words, **_options):
@@ -348,19 +361,17 @@ SURROUNDINGS = {
     "list_snapshots": list_snapshots,
     "owner_answers": lambda *_image: True,
     "watchers": lambda image: [{"client": "qemu", "address": node.name} for node in image.vm.guests],
-    "cli": Names(
-        wait_ready=nothing, monitor=monitor, resources=dict, nodes=lambda _shown: {}, query=nothing, patch=patch
-    ),
-    "moves": Names(vms=dict, running_on=moves.running_on),
-    "switch": lambda _cib, off: off,
+    "read_members": read_members,
+    "stored": Names(opened=open_store, read=read_table, reports=reports),
+    "orders": Names(switch=switch),
+    "unrecorded": Names(note_off=lambda vm, _node: switch({vm: False})),
     "outcome": Names(await_powers=await_powers),
-    "shutdown_seconds": lambda *_vm: math.inf,
     "inspect": Names(getsource=nothing),
     **dict.fromkeys(("share_ports", "refuse_unfinished", "check_clones", "say", "warn", "tell"), nothing),
     # Nothing in the simulation needs faster polls.
     **dict.fromkeys(("LOOK", "GLANCE", "LOOK_SECONDS"), 0.5),
 }
-MODULES = (agent, basics, claiming, claims, command, connection, find, power, release, resource, rollback)
+MODULES = (agent, basics, claiming, claims, command, connection, find, powered_vms, release, resource, rollback)
 MODULES += (ceph_pool, ceph_volume, storage, snapshots, settle, stamps, still, take, transfer, work)
 
 

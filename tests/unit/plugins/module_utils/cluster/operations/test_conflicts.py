@@ -43,18 +43,23 @@ PARTS = {
     "verbs/snapshot/rollback": "verbs/snapshot/resource",
     "verbs/snapshot/still": "verbs/snapshot/take",
     **dict.fromkeys(("engines/libvirt/arrival", "engines/libvirt/release"), "verbs/migrate/transfer"),
-    **dict.fromkeys(("engines/libvirt/power", "engines/libvirt/running", "cluster/pacemaker/vm"), "cluster/vms/domain"),
+    **dict.fromkeys(("engines/libvirt/power", "engines/libvirt/running", "cluster/ha/vm"), "cluster/vms/domain"),
     **dict.fromkeys(
         ("engines/pools/copying", "verbs/move_disk/definition", "verbs/move_disk/block_copy"), "verbs/move_disk/move"
     ),
 }
 # The files that call them without any claim, each with the reason.
 UNCLAIMED = {
-    "programs/agent/vm": "Pacemaker's starts, stops and failovers never wait",
+    "programs/agent/vm": "the cluster's starts, stops and failovers never wait",
+    **dict.fromkeys(
+        (f"programs/vms/{name}" for name in ("machine", "mover", "supervisor")),
+        "they carry out the table, whose writers have the claims; a copy takes its own",
+    ),
+    "cluster/ha/rules": "its `let_go` only changes a record",
     "programs/agent/power": "a UPS that runs empty can't wait",
     "programs/agent/storage_vm": "Ceph, and so the store, needs these VMs",
     "verbs/move_to_cluster/gate": "its copy is no VM of this cluster until relocation/copy claims and installs it",
-    "verbs/migrate/service": "it lets go what a dead snapshot has kept still, whose claim has ended",
+    "programs/vms/chores": "it lets go what a dead snapshot has kept still, whose claim has ended",
     "verbs/benchmark/probe": "its `admit` is about connections",
     **dict.fromkeys(
         (
@@ -68,7 +73,7 @@ UNCLAIMED = {
 }
 # The folders whose resources concern VMs, and the resources among them that need no claim.
 ABOUT_VMS = (
-    *("engines/libvirt", "engines/pools", "cluster/pacemaker", "cluster/vms", "cluster/volumes"),
+    *("engines/libvirt", "engines/pools", "cluster/ha", "cluster/pacemaker", "cluster/vms", "cluster/volumes"),
     *(f"verbs/{name}" for name in ("backup", "imports", "move_disk", "restore", "second_cluster", "snapshot", "trash")),
     "verbs",
 )
@@ -111,7 +116,7 @@ def test_whatever_changes_a_vm_has_an_operation():
     without = {name for name, tree in trees().items() if changes_vms(tree) and not named.get(name)}
     assert sorted(without - PARTS.keys() - UNCLAIMED.keys()) == [], "claim the VM, or say here why not"
     assert [owner for owner in PARTS.values() if not named[owner]] == []
-    assert set(Operation) - set().union(*named.values()) == {Operation.FAILOVER}, "Pacemaker does that one"
+    assert set(Operation) - set().union(*named.values()) == {Operation.FAILOVER}, "the cluster does that one"
 
 
 def test_each_resource_of_vms_claims_them():

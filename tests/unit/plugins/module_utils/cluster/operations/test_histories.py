@@ -16,9 +16,9 @@ from functools import partial
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.base.resource import converge
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.powered_vms import PoweredVms
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations import claims, records, stamps, work
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.conflicts import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import power
 from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt import arrival, release
 from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.power import Guest
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.names import RECORD
@@ -82,7 +82,7 @@ def change(vm):
 
 
 def switch(vm, wanted):
-    apply(power.PoweredVms, {"name": vm.name, "power": wanted})
+    apply(PoweredVms, {"name": vm.name, "power": wanted})
     if wanted == "paused" and (guest := vm.guests.get(vm.home)):
         guest.wanted_paused |= guest.state != RUNNING
 
@@ -304,7 +304,7 @@ def power_off_in_a_list(cluster):
     cluster.tasks.append(begin(cluster, "migrate", web1))
     cluster.kernel.sleep(1)
     request = ({"name": "web1", "power": "paused"}, {"name": "db1", "power": "powered_off"})
-    cluster.tasks.append(cluster.start(db1.home, "paused", ["db1", "web1"], partial(apply, power.PoweredVms, *request)))
+    cluster.tasks.append(cluster.start(db1.home, "paused", ["db1", "web1"], partial(apply, PoweredVms, *request)))
     cluster.kernel.sleep(10)
     cluster.require(not db1.guests, "the power-off waits")
     come_to_rest(cluster)
@@ -373,7 +373,7 @@ MUTATIONS = [
     (snapshot_is_lost, "left paused", IS_NOT_SETTLED, (power_of, "Guest(vm.domain).is_kept_still()", "False")),
     (snapshot_is_lost, "ends the pause", IS_NOT_SETTLED, (Guest.hold, "write_note(self.domain, RESUME, None)", "pass")),
     (power_meets_rollback, "undone", (stamps.switched_off, "!= one", "== 0")),
-    (power_meets_rollback, "undone", (power.PoweredVms.plan, " and name not in self.turning", "")),
+    (power_meets_rollback, "undone", (PoweredVms.plan, " and name not in self.turning", "")),
     (power_off_meets_snapshot, "torn", (still.Stillness._release, "held = False", "pass")),
 ]
 

@@ -6,9 +6,9 @@ from contextlib import closing, nullcontext, suppress
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.base import resource
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import powered_vms
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations import claims, stamps
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.conflicts import Operation
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import power
 from ansible_collections.cairn.hci.plugins.module_utils.engines.store.interface import StoreSilent
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.snapshot import rename
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
@@ -18,7 +18,7 @@ DISKS = [{"name": "disk0", "pool": "vms"}]
 
 @pytest.fixture(autouse=True)
 def _shared_store(cluster, monkeypatch):
-    monkeypatch.setattr(power, "open_store", lambda *_seconds: nullcontext(cluster.store))
+    monkeypatch.setattr(powered_vms, "open_store", lambda *_seconds: nullcontext(cluster.store))
     yield
     resource.WARNINGS.clear()
 
@@ -93,7 +93,7 @@ def test_power_works_while_ceph_is_silent(monkeypatch):
     def silent(_seconds):
         raise StoreSilent("Ceph is silent.")
 
-    monkeypatch.setattr(power, "open_store", silent)
+    monkeypatch.setattr(powered_vms, "open_store", silent)
     with closing(made("vm_power", name="web1")) as one:
         one.open()
     assert resource.WARNINGS == ["web1: going on without a claim. Ceph is silent."]

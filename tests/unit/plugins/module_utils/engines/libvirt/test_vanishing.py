@@ -1,4 +1,4 @@
-"""Pacemaker's domains are transient: one that shuts down or migrates may be gone between any two calls."""
+"""Highly available domains are transient: one that shuts down or migrates may be gone between any two calls."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import itertools
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import node
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import cluster_nodes
 from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt import report
 
 libvirt = pytest.importorskip("libvirt")
@@ -79,7 +79,7 @@ def test_the_facts_of_its_node_have_the_other_domains(moments, monkeypatch):
 
 
 def test_a_drain_sees_the_other_domains(moments, monkeypatch):
-    monkeypatch.setattr(node, "connect_to", lambda _node: libvirt.open(URI))
-    nodes = SimpleNamespace(running={}, params={"storage_vms": []})
+    monkeypatch.setattr(cluster_nodes, "connect_to", lambda _node: libvirt.open(URI))
+    nodes = SimpleNamespace(view=SimpleNamespace(vms={}), params={"storage_vms": []})
     for _moment in moments:
-        assert "test" in node.ClusterNodes.domains(nodes, "node1")
+        assert "test" in cluster_nodes.ClusterNodes.domains(nodes, "node1")

@@ -8,13 +8,14 @@ from collections.abc import Iterator
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
-from xml.etree import ElementTree
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.base.command import wait
 from ansible_collections.cairn.hci.plugins.module_utils.base.formats import UnknownFormat
 from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cli
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import stored
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.table import Failure
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.table import Record as VmRecord
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools import storage
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.drbd import disks, drbd, handler, setup, table
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.drbd.pool import MirroredPool
@@ -31,6 +32,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.programs.agent import dr
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.snapshot import find
 
 from tests.unit.programs import ROOT
+from tests.unit.vm_table import keep_table
 
 from .contract import MIB, Contract
 from .drbd_nodes import POOL, SETTINGS, Nodes
@@ -335,25 +337,9 @@ def test_a_start_after_a_power_cut_waits_for_the_copies_to_meet(running: Nodes) 
     assert (record().owner, record().current) == ("node2", PAIR)
 
 
-@pytest.mark.parametrize(
-    ("failed", "node", "resource", "outcome"),
-    [
-        ("start_0", "node1", 'role="Stopped">', "cleared"),
-        ("start_0", "node1", 'role="Starting" pending="Starting"><node name="node2"/>', "cleared"),
-        ("start_0", "node1", 'role="Starting" pending="Starting"><node name="node1"/>', "later"),
-        ("start_0", "node1", 'role="Started"><node name="node1"/>', "left"),
-        ("start_0", "node2", 'role="Stopped">', "left"),
-        ("monitor_10000", "node1", 'role="Stopped">', "left"),
-    ],
-)
-def test_pacemaker_tries_a_vm_again_as_soon_as_its_second_node_has_booted(
-    running: Nodes, failed: str, node: str, resource: str, outcome: str
-) -> None:
-    shown = f"""<status><resources><resource id="vm-web1" {resource}</resource></resources>
-        <failures><failure op_key="vm-web1_{failed}" node="{node}"/></failures></status>"""
-    commands: list[str] = []
-    running.patch(cli, "monitor", lambda: ElementTree.fromstring(shown))
-    running.patch(cli, "ask_pacemaker", lambda *words: commands.append(" ".join(words)))
+def test_a_vm_is_tried_again_as_soon_as_its_second_node_has_booted(running: Nodes) -> None:
+    failed = VmRecord(wanted=True, failures=tuple(Failure(node, 1.0) for node in PAIR))
+    store = keep_table(running.patch, {"web1": failed, "db1": failed})
     running.patch(drbd_service, "follow_copies", lambda: None)
     running.patch(drbd_service, "pools", lambda: SETTINGS)
     for name in PAIR:
@@ -371,14 +357,13 @@ def test_pacemaker_tries_a_vm_again_as_soon_as_its_second_node_has_booted(
     with pytest.raises(StaleCopy):
         running.on("node1").acquire(DISK)
     serve()
-    assert commands == []
+    assert stored.read(store).vms["web1"] == failed
     running.boot("node2")
     running.on("node1")
     running.settle()
     serve()
-    cleanup = "crm_resource --cleanup --resource vm-web1 --node node1 --operation=start"
-    assert commands == ([cleanup] if outcome == "cleared" else [])
-    assert service.startable == ({"web1"} if outcome == "later" else set())
+    assert stored.read(store).vms == {"web1": failed._replace(failures=failed.failures[1:]), "db1": failed}
+    assert not service.startable
 
 
 def test_a_volume_grows_only_on_both_nodes(running: Nodes) -> None:

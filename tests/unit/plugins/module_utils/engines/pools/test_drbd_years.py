@@ -10,7 +10,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.base.resource import Object, ResourceError, converge
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cli
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import stored
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.table import Failure
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.table import Record as VmRecord
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.drbd import (
     drbd,
     handler,
@@ -27,6 +29,8 @@ from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.lvm import
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.lvm.members import Member
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.pool import Condition, Trouble, VolumeBusy
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.migrate import copies
+
+from tests.unit.vm_table import keep_table
 
 from .contract import MIB
 from .drbd_nodes import POOL, SETTINGS, Nodes
@@ -47,7 +51,7 @@ def nodes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Nodes:
     monkeypatch.setattr(copies, "declared", lambda: SETTINGS)
     monkeypatch.setattr(copies, "allowed_nodes", dict)
     monkeypatch.setattr(copies, "follow_records", lambda: None)
-    monkeypatch.setattr(cli, "ask_pacemaker", lambda *words: found.here.commands.append(" ".join(words)))
+    keep_table(monkeypatch.setattr)
     found.on("node1").assign("web1", ["node1", "node2"])
     for name in DISKS:
         found.on("node1").create(name, 16 * MIB)
@@ -155,6 +159,7 @@ def test_a_node_that_makes_no_copy_is_named_long_before_the_timeout(nodes: Nodes
 
 
 def test_a_person_starts_a_stale_copy_and_the_other_is_replaced_when_it_returns(nodes: Nodes) -> None:
+    store = keep_table(nodes.patch, {"web1": VmRecord(wanted=True, failures=(Failure("node2", 1.0),))})
     nodes.cut.add("node2")
     nodes.settle()
     nodes.power_off("node1")
@@ -167,7 +172,7 @@ def test_a_person_starts_a_stale_copy_and_the_other_is_replaced_when_it_returns(
     assert {one.current for one in records()} == {("node1",)}
     assert choose(keep=True)["changed"]
     assert table.read().entries[NUMBER].secret != secret
-    assert nodes.here.commands[-1] == "crm_resource --cleanup --resource vm-web1 --operation start"
+    assert stored.read(store).vms["web1"].failures == (), "its start is tried again at once"
     pool.acquire(DISKS[0])
     assert not choose(keep=True)["changed"]
     nodes.boot("node1")

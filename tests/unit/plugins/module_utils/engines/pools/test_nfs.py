@@ -262,7 +262,7 @@ def test_the_open_files_of_this_node_are_found(tmp_path):
 
 
 @pytest.mark.parametrize("failing", ["files with locks", "all files", "one read", "nothing"])
-def test_only_a_guest_whose_locks_the_server_has_dropped_is_ended(node, pool, monkeypatch, capsys, failing):
+def test_only_a_guest_whose_locks_the_server_has_dropped_is_ended(node, pool, monkeypatch, failing):
     """Linux then fails all I/O through the files that had the locks. On a full share, no read fails."""
     preadv, reads, done, is_ended = os.preadv, [], [], failing == "files with locks"
 
@@ -282,6 +282,7 @@ def test_only_a_guest_whose_locks_the_server_has_dropped_is_ended(node, pool, mo
         monkeypatch.setattr(volumes, "Storage", lambda: type("Storage", (dict,), {"declared": ["nas"]})(nas=pool))
         monkeypatch.setattr(processes, "POOLS", node.root)
         monkeypatch.setattr(vm, "end", lambda *_guest: done.append("end"))
-        monkeypatch.setattr(vm, "try_with", lambda *_guest: done.append("resume") or vm.SUCCESS)
-        assert (vm.resume("web1", os.getpid()), done) == ((1, ["end"]) if is_ended else (0, ["resume"]))
-    assert ("ocf-exit-reason:the server of the pool nas has dropped its locks" in capsys.readouterr().err) == is_ended
+        monkeypatch.setattr(vm, "try_with", lambda *_guest: done.append("resume"))
+        why = vm.resume("web1", os.getpid())
+    assert done == (["end"] if is_ended else ["resume"])
+    assert why.startswith("the server of the pool nas has dropped its locks") == is_ended

@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 from types import SimpleNamespace
-from xml.etree import ElementTree as ET
 
 import libvirt
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.capacity.model import NodeSize
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import view
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.members import Members
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.room import read_rooms
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.table import NodeRecord
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations import identities, records
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.options import new_uuid
 from ansible_collections.cairn.hci.plugins.module_utils.engines.tiny import mark
 from ansible_collections.cairn.hci.plugins.module_utils.programs.selftest import failover, probe
@@ -28,6 +30,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.programs.selftest.result
 from ansible_collections.cairn.hci.plugins.module_utils.programs.selftest.room import why_no_guest
 
 from tests.unit.store import MemoryStore
+from tests.unit.vm_table import keep_table
 
 RUN = "selftest-0a1b2c3d"
 MAIN = f"{RUN}-main"
@@ -87,13 +90,9 @@ def test_only_logs_with_the_mark_are_removed(tmp_path):
     ],
 )
 def test_a_guest_needs_room(state, left, words, monkeypatch):
-    pairs = "".join(f'<nvpair name="{name}" value="{value}"/>' for name, value in left.items())
-    nodes = f'<nodes><node uname="node1"><utilization>{pairs}</utilization></node></nodes>'
-    monkeypatch.setattr(
-        cli, "configuration", lambda: ET.fromstring(f"<cib><configuration>{nodes}</configuration></cib>")
-    )
-    monkeypatch.setattr(cli, "monitor", lambda: ET.Element("shown"))
-    monkeypatch.setattr(cli, "nodes", lambda _shown: {"node1": {"online": True} | state})
+    size = NodeSize("node1", left.get("memory", 0) << 20, left.get("vcpus", 0), 0, "node1")
+    monkeypatch.setattr(view, "read_members", lambda: Members({"node1": {"online": True} | state}, {"node1": size}))
+    keep_table(monkeypatch.setattr, nodes={"node1": NodeRecord(up=True)})
     why = why_no_guest(read_rooms(["node1"])["node1"])
     assert why.startswith(words)
     assert bool(why) == bool(words)
@@ -151,7 +150,6 @@ def test_a_node_that_stays_drained_is_named_with_its_remedy(monkeypatch):
     def undrain(_guests, _node):
         raise ResourceError("The CIB does not answer.")
 
-    monkeypatch.setattr(failover.cli, "query", lambda: None)
-    monkeypatch.setattr(failover.moves, "pulls", lambda _cib, identity: [(identity, MAIN, "b")])
+    keep_table(monkeypatch.setattr, nodes={"a": NodeRecord(up=True), "b": NodeRecord(tested=True)})
     monkeypatch.setattr(failover, "undrain_node", undrain)
     assert [one["remedy"] for one in failover.return_nodes(None)] == ["Run playbooks/undrain.yml -e node=b."]

@@ -5,7 +5,6 @@ from __future__ import annotations
 import libvirt
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.base.resource import NotInstalled
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.snapshot import find
 
@@ -18,7 +17,7 @@ def test_a_node_is_asked_again_after_its_libvirt_has_restarted(monkeypatch: pyte
         raise libvirt.libvirtError("client socket is closed")
 
     monkeypatch.setattr(find, "OWN", "test:///default")
-    monkeypatch.setattr(cli, "monitor", no_pacemaker)
+    monkeypatch.setattr(find, "read_state", no_pacemaker)
     finder = find.VmFinder(Storage(), "vms")
     monkeypatch.setattr(finder.connection(finder.own), "listAllDomains", broken)
     assert (list(finder.definitions("test")), finder.silent) == ([finder.own], {})

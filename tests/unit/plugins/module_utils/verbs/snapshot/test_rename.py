@@ -1,4 +1,4 @@
-"""What a VM's definition and the CIB are under a new name."""
+"""What a VM's definition and its record are under a new name."""
 
 from __future__ import annotations
 
@@ -6,11 +6,14 @@ from xml.etree import ElementTree as ET
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.cib_vms import renamed_cib
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import orders, stored
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.table import Record, Terms
 from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.options import derive_mac
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.snapshot.find import FoundVm, VmFinder, disks_in
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.snapshot.rename import VmRenames, renamed_definition
+
+from tests.unit.vm_table import keep_table
 
 DEFINITION = f"""
 <domain type='kvm'><name>web1</name><uuid>b25935f8-a233-5b4c-be9c-4c9945461c71</uuid>
@@ -31,19 +34,6 @@ DEFINITION = f"""
     <console type='pty'><log file='/var/log/libvirt/qemu/web1-console.log'/></console>
   </devices>
 </domain>"""
-CIB = """
-<cib><configuration>
-  <resources>
-    <primitive id="vm-web1"><instance_attributes id="cairn-params-web1">
-      <nvpair id="cairn-params.name-web1" name="name" value="web1"/></instance_attributes></primitive>
-    <primitive id="vm-my-web1"><instance_attributes id="cairn-params-my-web1"/></primitive>
-  </resources>
-  <constraints>
-    <rsc_location id="cairn-nodes-web1" rsc="vm-web1"/>
-    <rsc_colocation id="cairn-apart-web"><resource_set id="cairn-apart.set-web">
-      <resource_ref id="vm-my-web1"/><resource_ref id="vm-web1"/></resource_set></rsc_colocation>
-  </constraints>
-</configuration></cib>"""
 
 
 def test_disks_and_derived_addresses_follow_the_name() -> None:
@@ -57,14 +47,18 @@ def test_disks_and_derived_addresses_follow_the_name() -> None:
     assert [log.get("file") for log in root.iter("log")] == ["/var/log/libvirt/qemu/www-console.log"]
 
 
-def test_only_its_own_resource_is_renamed() -> None:
-    root = renamed_cib(ET.fromstring(CIB), "web1", "www")
-    assert [one.get("id") for one in root.iter() if one.get("id")] == [
-        *("vm-www", "cairn-params-www", "cairn-params.name-www", "vm-my-web1", "cairn-params-my-web1"),
-        *("cairn-nodes-www", "cairn-apart-web", "cairn-apart.set-web", "vm-my-web1", "vm-www"),
-    ]
-    assert [one.get("rsc") for one in root.iter("rsc_location")] == ["vm-www"]
-    assert [one.get("value") for one in root.iter("nvpair")] == ["www"]
+def test_only_its_own_record_is_renamed_and_others_still_start_after_it(monkeypatch):
+    own = Record(Terms(nodes=("node1",), apart=("web1",)))
+    store = keep_table(monkeypatch.setattr, {"web1": own, "my-web1": Record(Terms(start_after=("web1", "web10")))})
+    orders.rename_vm("web1", "www")
+    assert stored.read(store).vms == {"www": own, "my-web1": Record(Terms(start_after=("web10", "www")))}
+
+
+def test_a_vm_that_has_been_started_meanwhile_keeps_its_name(monkeypatch):
+    store = keep_table(monkeypatch.setattr, {"web1": Record(wanted=True, node="node1")})
+    with pytest.raises(ResourceError, match="web1 has been started meanwhile"):
+        orders.rename_vm("web1", "www")
+    assert stored.read(store).places() == {"web1": "node1"}
 
 
 def test_snapshots_are_of_what_the_vm_writes_to() -> None:
