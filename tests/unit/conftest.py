@@ -44,6 +44,12 @@ def time_zone() -> Iterator[Callable[[str], None]]:
 
 
 @pytest.fixture
+def ha_cluster(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Any:
+    """Three simulated nodes of 4 GiB, with the table in memory and the real services: `ha_cluster.add("web1")`."""
+    return importlib.import_module("tests.unit.simulated_cluster").started(monkeypatch, tmp_path)
+
+
+@pytest.fixture
 def run_plays(tmp_path: Path) -> PlayRunner:
     """Run plays on this machine, and return Ansible's output: `run_plays([{...}], "-v")`."""
 
