@@ -95,7 +95,10 @@ class Chores:
         """
         machine = self.machine
         is_due = (at_once or not machine.is_occupied()) and self.is_time("stop", CLEAR_SECONDS)
-        if is_due and machine.node in machine.failed_resources():
+        if not (is_due and machine.node in machine.failed_resources()):
+            return
+        # The caller's answer may be older than the shutdown for which the stop has failed.
+        if not (machine.is_occupied() and machine.members().has(machine.node, "shutdown")):
             machine.clear_failures(machine.node)
 
     def look_at_strays(self, store: Store, own: Table, members: Callable[[], Members | None]) -> None:
