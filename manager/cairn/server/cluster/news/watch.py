@@ -33,6 +33,8 @@ OFTEN, SELDOM = 3, 30
 LOOK = 5
 # Seconds after which the first picture is complete, even if some node or engine has not been asked yet.
 PATIENCE = 12
+# The news with the keys of the table of the VMs, and those with the reports of the nodes.
+ORDERS = ("ha", "reports")
 log = logging.getLogger(__name__)
 
 
@@ -50,8 +52,7 @@ class Watch:
         self.heard: set[str] = set()  # engines that have spoken, or should have
         self.cib: str | None = None
         self.new_cib = asyncio.Event()
-        # The keys of the table of the VMs, and the reports of the nodes.
-        self.orders: dict[str, dict[str, str]] = {"ha": {}, "reports": {}}
+        self.orders: dict[str, dict[str, str]] = {}  # those that have been heard
 
     async def run(self) -> None:
         """Watch until the task is canceled."""
@@ -159,13 +160,7 @@ class Watch:
 
     def hear_cluster(self, news: News) -> bool:
         """Take what the speaker says about the cluster. Return whether something has happened."""
-        if "cib" in news:
-            self.cib = news["cib"]
-            self.new_cib.set()
-        for kind in self.orders.keys() & news.keys():
-            texts = ({} if news.get("whole") else self.orders[kind]) | news[kind]
-            self.orders[kind] = {key: text for key, text in texts.items() if text is not None}
-            self.new_cib.set()
+        self.hear_orders(news)
         if "ceph" in news or "etcd" in news:
             return self.hear_store(news)
         if "fencings" in news:
@@ -185,6 +180,18 @@ class Watch:
         if "registry" in news:
             self.learn(news["registry"])
         return happened or "registry" in news
+
+    def hear_orders(self, news: News) -> None:
+        """Take the CIB, the table of the VMs, or the reports of the nodes."""
+        if "cib" in news:
+            self.cib = news["cib"]
+            self.new_cib.set()
+        for kind in news.keys() & ORDERS:
+            texts = ({} if news.get("whole") else self.orders.get(kind, {})) | news[kind]
+            self.orders[kind] = {key: text for key, text in texts.items() if text is not None}
+            # Without a CIB, the reader would conclude that Pacemaker has stopped.
+            if self.cib:
+                self.new_cib.set()
 
     def hear_store(self, news: News) -> bool:
         """Take the state of Ceph, or that of etcd. Return whether something has happened."""
@@ -223,13 +230,13 @@ class Watch:
         while True:
             await self.new_cib.wait()
             self.new_cib.clear()
-            status = None
+            status, orders = None, dict(self.orders)
             if self.cib:
                 try:
                     if read is None or text != self.cib:
                         newest = self.cib
                         text, read = newest, await asyncio.to_thread(understand, newest)
-                    status = await asyncio.to_thread(with_orders, read, **self.orders)
+                    status = await asyncio.to_thread(with_orders, read, *(orders.get(kind, {}) for kind in ORDERS))
                 except Exception:
                     log.exception("Pacemaker's CIB can't be read")
             elif machine := self.known.machines.get(self.speaker):
@@ -239,5 +246,6 @@ class Watch:
                 other = self.known.machines.get(self.speaker)
                 if other and other.pacemaker:
                     continue
-            self.heard.add("pacemaker")
+            if status is None or orders.keys() == set(ORDERS):
+                self.heard.add("pacemaker")
             self.know(pacemaker=status)
