@@ -105,14 +105,12 @@ PACEMAKER_ITSELF = (
 PACEMAKER_FOR_NODES = (
     *(f"module_utils/cluster/{name}.py" for name in ("state/health", "state/node", "services/cib")),
     *(f"module_utils/programs/{name}.py" for name in ("command_line/show", "selftest/bmc")),
-    *(f"module_utils/programs/schedule/{name}.py" for name in ("job", "switch")),
+    *(f"module_utils/programs/schedule/{name}.py" for name in ("job", "move", "need", "switch")),
     *(f"plugin_utils/{name}.py" for name in ("planning/preflight", "selftest/plan")),
     *(f"cairn/server/cluster/{name}.py" for name in ("outlook/places", "picture/nodes", "picture/problems")),
     "filter/ha.py",
 )
 PACEMAKER_FOR_VMS = {
-    "module_utils/programs/schedule/move.py",
-    "module_utils/programs/schedule/need.py",
     "module_utils/programs/selftest/failover.py",
     "plugin_utils/reports/status.py",
 }
@@ -199,7 +197,7 @@ def test_few_files_ask_whether_there_is_ceph() -> None:
     assert {str(path.relative_to(ROOT)) for path in files if "has_ceph" in path.read_text()} == MAY_ASK_FOR_CEPH
 
 
-def test_five_files_know_that_pacemaker_runs_the_vms() -> None:
+def test_few_files_ask_pacemaker_about_vms() -> None:
     files = product()
     users = {name for name, path in files.items() if uses(path, "cluster/pacemaker/")}
     outside = {name for name in users if not any(fnmatch(name, pattern) for pattern in PACEMAKER_ITSELF)}

@@ -30,8 +30,7 @@ def test_a_vm_migrates_before_and_after_its_copy_moves(play):
     (asked,) = calls(done, "balance_info")
     assert (asked["pools"], asked["named_pairs"]) == ({"node1": REPORT, "node2": REPORT, "node3": None}, ["db1"])
     steps = [one.get("vms") or one["migrations"] for one in calls(done, "migration", "vm_copies")]
-    begun = [step for step in steps if step and "state" not in step[0]]
-    assert begun == [PLAIN["batches"][0], COPIES, LATER["later_batches"][0]]
+    assert [step for step in steps if step] == [PLAIN["batches"][0], COPIES, LATER["later_batches"][0]]
 
 
 @pytest.mark.parametrize(

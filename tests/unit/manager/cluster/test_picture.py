@@ -29,7 +29,11 @@ GIB = 1 << 30
 def away(node: str, *, expected: str = "down") -> Callable[[str], str]:
     """Return a change of the CIB: a node has left. Until it is fenced, Pacemaker expects it to be a member."""
     state = rf'(uname="{node}") in_ccm="\d+" crmd="\d+"(.*?) join="\w+" expected="\w+"'
-    return lambda cib: re.sub(state, rf'\1 in_ccm="0" crmd="0"\2 join="down" expected="{expected}"', cib)
+    left = rf'\1 in_ccm="0" crmd="0"\2 join="down" expected="{expected}"'
+    if expected == "member":
+        return lambda cib: re.sub(state, left, cib)
+    history = rf'(?s)<lrm_resource id="vms-{node}".*?</lrm_resource>'
+    return lambda cib: re.sub(history, "", re.sub(state, left, cib))
 
 
 def attributes(node: str, values: dict[str, str]) -> Callable[[str], str]:
@@ -320,7 +324,7 @@ def test_a_thousand_vms_on_sixteen_nodes(healthy: Recording) -> None:
     known = many(healthy.known, 16, 1000)
     state = assemble(known, datetime.now(UTC), None)
     assert len(state.vms) == 1000
-    assert len(problems(known, state, [])) == 16, "the recording has fence devices for three nodes"
+    assert len(problems(known, state, [])) == 16 - 3, "the recording has fence devices for three nodes"
 
 
 def test_addresses_in_isolated_networks_come_from_the_nodes(healthy: Recording) -> None:

@@ -48,11 +48,11 @@ def test_a_task_has_only_its_vm(world, available):
     assert [(vm["name"], vm["power"]) for vm in vms] == [("web1", None)]
 
 
-def test_a_task_knows_the_vms_that_share_a_constraint(world):
+def test_a_task_leaves_out_the_vms_that_share_a_label(world):
     world.available()
     world.hosts["web1"]["vm_apart"] = world.hosts["db1"]["vm_apart"] = ["a"]
     plan = steps.narrowed(world.plan(), ["web1"], ["web1"])
-    assert names(made(plan, steps.CLUSTER)["vm"]["vms"]) == ["db1", "web1"]
+    assert names(made(plan, steps.CLUSTER)["vm"]["vms"]) == ["web1"]
     assert names(plan["seeds"]) == ["web1.seed"]
 
 

@@ -107,7 +107,7 @@ def test_an_error_keeps_its_variable() -> None:
         (LATE, {}, False, {}),
         (LATE, {}, True, {"backup:web1": True, "no_backup": False}),
         ({}, {"ovn": {"lost": ["10.0.0.1"]}}, False, {"ovn:node1": True}),
-        ({}, {"ha": {"nodes": {}, "held": {"web1": "moved"}}}, False, {"held:web1": False}),
+        ({}, {"ha": {"nodes": {}, "halted": "It has failed."}}, False, {"schedule": False}),
         ({}, {"certificates": [{"name": "a", "expires": "2026-12-31"}]}, False, {"certificate:a": True}),
         ({}, {"certificates": [{"name": "a", "expires": "2027-02-01"}]}, False, {"certificate:a": False}),
     ],

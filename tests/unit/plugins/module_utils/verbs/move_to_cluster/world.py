@@ -86,7 +86,7 @@ class Side:
             self.claimed = before
 
     def fail_over(self):
-        """Do what Pacemaker and the agent do for a VM that should run."""
+        """Do what the node's service does for a VM that should run."""
         is_due = self.managed and not self.off and self.guest not in (RUNNING, PAUSED)
         if is_due and not custody.refuse_start(self.records, VM):
             self.guest = RUNNING
@@ -192,7 +192,7 @@ class World:
 
         patch.setattr(send.Source, "offer", offer)
         patch.setattr(send.Source, "describe", lambda *_arguments: described)
-        patch.setattr(send, "retry_start", str)
+        patch.setattr(send, "retry_starts", str)
         patch.setattr(send, "switch", lambda _vm, off: setattr(self.here, "off", off))
         for name, value in {
             "Departure": Departure,
