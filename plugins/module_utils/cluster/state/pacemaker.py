@@ -13,6 +13,7 @@ from ...base.resource import Object
 from ...engines.store.interface import StoreSilent
 from ..ha import stored
 from ..ha.members import members_of
+from ..ha.placer import FAILURE_SECONDS
 from ..ha.table import Table
 from ..ha.view import View, last_failure, view_of
 from ..pacemaker import cli, sleep
@@ -32,7 +33,10 @@ def state() -> Object:
             view, is_known = view_of(stored.read(store), members, stored.reports(store)), True
     except StoreSilent:
         view, is_known = View(Table(), members, {}), False
-    failed = {resource_id(name): last_failure(vm) for name, vm in view.table.vms.items() if vm.failures}
+    recent = ((name, vm) for name, vm in view.table.vms.items() if vm.failures)
+    failed = {
+        resource_id(name): last_failure(vm) for name, vm in recent if view.now < vm.failures[-1].time + FAILURE_SECONDS
+    }
     return {
         "vms_known": is_known,
         "migrations": view.migrations,
