@@ -124,6 +124,9 @@ class PoweredVms(ClaimsFirst):
             name: {"name": name, "node": node, "power": "running" if node else "stopped"}
             for name, node in homes.items()
         }
+        if self.is_silent:
+            # Those that were just switched off.
+            found |= {name: {"name": name, "node": None, "power": "stopped"} for name in self.homes}
         self.turning = {name for name, vm in vms.items() if vm["pending"] or vm["failed"]}
         self.turning |= {name for name in vms if view.table.vms[name].wanted != bool(homes[name])}
         self.drained = {name for name, node in view.nodes.items() if node.get("standby")}

@@ -109,6 +109,8 @@ class Picture:
         self.ha: Object = self.answers.get("Pacemaker", {})
         if self.ha and not self.ha["quorum"]:
             self.problems.append(NO_QUORUM.format(os.uname().nodename))
+        if not self.ha.get("vms_known", True):
+            self.problems.append("The store does not answer, so VMs that are off are missing, and none can start.")
         self.names = sorted({*members().nodes, *self.ha.get("nodes", ())}, key=natural)
         self.known: Object = self.ha["nodes"] if self.ha.get("quorum") else {}
         asked = [name for name in self.names if self.known.get(name, {}).get("online", True)]
