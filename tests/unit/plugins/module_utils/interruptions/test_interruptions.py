@@ -17,7 +17,7 @@ from random import Random
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError, converge
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import stored
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import powered_vms, stored, view
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.table import NodeRecord, Record, Table
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.work import work_problems
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations import claims, identities, work
@@ -414,9 +414,10 @@ def test_a_vm_gets_its_power_back_when_pacemaker_answers_again(monkeypatch, oper
     def silent():
         raise ResourceError("Pacemaker does not answer.")
 
-    world = half(operation, "change the CIB")
+    world = half(operation, f"store {stored.TABLE}")
     with monkeypatch.context() as patch:
-        patch.setattr(engines.cli, "monitor", silent)
+        for module in (powered_vms, view):
+            patch.setattr(module, "read_members", silent)
         timer()
     timer()
     assert (list(world.guests), problems()) == (["web1"], [])

@@ -213,7 +213,7 @@ class Cluster:
         self.tables, self.images, self.processes, self.tasks = defaultdict(dict), {}, {}, []
         self.vms = {name: Vm(self, name, self.random.choice(list(self.nodes.values()))) for name in ("db1", "web1")}
         self.copy_seconds, self.last_answer_is_lost, self.claims_are_lost = (1, 2, 5), False, False
-        self.claims_may_be_lost = False
+        self.claims_may_be_lost = self.writes_are_slow = False
 
     def note(self, text):
         process = here()

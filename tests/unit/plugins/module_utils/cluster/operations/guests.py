@@ -147,7 +147,8 @@ class Domain:
         guest = self.change("pause")
         disturbs = guest.job and here().kind != "paused" and not self.cluster.claims_may_be_lost
         self.cluster.require(not disturbs, f"{self.vm.name} is paused until its copy ends")
-        guest.wanted_paused |= here().kind == "paused" or (here().kind == "rollback" and self.vm.was_paused)
+        restores = here().kind in ("rollback", "settle") and self.vm.was_paused
+        guest.wanted_paused |= here().kind == "paused" or restores
         if guest.state == RUNNING:
             guest.state, guest.reason = PAUSED, BY_USER
         return self.answer()

@@ -262,6 +262,8 @@ def switch(running):
         vm.touch("the table: start" if running[name] else "the table: stop")
         vm.off = not running[name]
         vm.wake()
+    if here().cluster.writes_are_slow:
+        here().step(here().cluster.draw(0, 1))
 
 
 def await_powers(running, _seconds):

@@ -293,7 +293,8 @@ def power_meets_rollback(cluster):
 
 
 def power_off_meets_snapshot(cluster):
-    """A power-off doesn't wait for a snapshot."""
+    """A power-off doesn't wait for a snapshot. The service may begin to shut the guest down before it."""
+    cluster.writes_are_slow = True
     play(cluster, ["snapshot", "powered_off"], [])
 
 

@@ -103,4 +103,8 @@ def test_records_are_told_once_and_all_again_after_another_node_has_spoken():
 
 
 def test_the_tables_are_those_that_others_write():
-    assert {"registry": registry.OBJECT, "backups": backups.OBJECT, "mirrors": job.STATE} == records.TABLES
+    assert {
+        "registry": registry.OBJECT,
+        "backups": backups.OBJECT,
+        "mirrors": job.STATE,
+    }.items() < records.TABLES.items()

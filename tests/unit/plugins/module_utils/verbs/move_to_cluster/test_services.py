@@ -1,4 +1,4 @@
-"""A VM that changes clusters meets Pacemaker's scheduler and the real agent, on libvirt's test driver."""
+"""A VM that changes clusters meets the real services of the nodes, on libvirt's test driver."""
 
 from __future__ import annotations
 
@@ -15,17 +15,17 @@ from ansible_collections.cairn.hci.plugins.module_utils.cluster.vms import regis
 from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.arrival import NAMESPACE, marked
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.capabilities import CAPABILITIES
 from ansible_collections.cairn.hci.plugins.module_utils.engines.store import opener
+from ansible_collections.cairn.hci.plugins.module_utils.programs.agent import vm as agent
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.move_to_cluster import copy, receive, send
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
 from tests.unit.store import MemoryStore
 
-from ...cluster.pacemaker.conftest import build
-from ...cluster.pacemaker.test_vm import NODES, connections, site, vm
+from ...cluster.ha.test_vm import NODES, connections, site, vm
 
 libvirt = pytest.importorskip("libvirt")
 
-FIXTURES = (build, connections, site, vm)
+FIXTURES = (connections, site, vm)
 XML = """<domain type='test'><name>web1</name><uuid>0e6b1a50-0c5c-4f5e-9d53-6f1c1b1d0001</uuid><memory>1048576</memory>
 <vcpu>1</vcpu><os><type>hvm</type></os><devices><disk type='network' device='disk'><target dev='vda' bus='virtio'/>
 <source protocol='rbd' name='vms/web1.root'/><alias name='ua-disk-root'/></disk></devices></domain>"""
@@ -56,7 +56,7 @@ def expected(there):
 
 
 @pytest.mark.parametrize(("running", "state"), [(True, libvirt.VIR_DOMAIN_RUNNING), (False, libvirt.VIR_DOMAIN_PAUSED)])
-def test_pacemaker_finds_the_guest_that_has_arrived_and_does_not_restart_it(there, running, state):
+def test_its_node_finds_the_guest_that_has_arrived_and_does_not_restart_it(there, running, state):
     guest = there.connections["node2"].createXML(marked(XML, running=running, foreign=True))
     guest.suspend()
     move, boot = custody.take(there.store, expected(there))[0], guest.ID()
@@ -68,8 +68,8 @@ def test_pacemaker_finds_the_guest_that_has_arrived_and_does_not_restart_it(ther
 def test_a_vm_whose_copy_is_lost_starts_from_its_disks_only_once_it_is_taken(there):
     move = expected(there)
     registry.write_definitions(there.store, {"web1": XML}, [])
-    with pytest.raises(there.agent.Failure, match="web1 has not arrived from the cluster of east1"):
-        there.agent.start("web1")
+    with pytest.raises(agent.Failure, match="web1 has not arrived from the cluster of east1"):
+        agent.start("web1", 0)
     copy.install(there.store, custody.take(there.store, move)[0])
     assert list(there.running()) == ["web1"]
 
@@ -81,9 +81,10 @@ def test_a_start_in_the_source_ends_an_offer_and_is_refused_once_the_vm_is_given
     assert not custody.give(there.store, offer)
     assert custody.give(there.store, custody.offer(there.store, MOVE))
     send.switch("web1", off=True)
+    there.cluster.run()
     assert there.running() == {}
-    with pytest.raises(there.agent.Failure, match="web1 has moved to the cluster of node2"):
-        there.agent.start("web1")
+    with pytest.raises(agent.Failure, match="web1 has moved to the cluster of node2"):
+        agent.start("web1", 0)
 
 
 class Pools(SimpleNamespace):
