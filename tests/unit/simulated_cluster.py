@@ -25,6 +25,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import (
     orders,
     outcome,
     ownership,
+    rules,
     stored,
     table,
     underway,
@@ -33,6 +34,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.table import 
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.view import View
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.attributes import in_standby, set_attribute
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.state import pacemaker as state
 from ansible_collections.cairn.hci.plugins.module_utils.engines.store.interface import Outdated, StoreSilent
 from ansible_collections.cairn.hci.plugins.module_utils.programs.agent import roster
 from ansible_collections.cairn.hci.plugins.module_utils.programs.agent.roster import Guest
@@ -49,6 +51,8 @@ BACK_OFF = 4
 LONGEST_PAUSE = 900.0
 # As in the resource vms-NODE.
 MIGRATION_THRESHOLD = 3
+# Records never change, and all nodes read the same ones.
+RECORD_OF = lru_cache(4096)(table._record_of)
 
 
 class Killed(BaseException):
@@ -116,7 +120,7 @@ class Store(MemoryStore):
         return {key: text for key, text in self.tables[table].items() if key.startswith(prefix)}
 
     def revision(self, table):
-        self.answer()
+        self.answer(0.01)
         return self.writes[table]
 
     def put(self, table, records, remove=(), *, if_revision=None):
@@ -397,8 +401,9 @@ class Machine(Process):
         if {name, (name, self.node)} & cluster.broken or cluster.happens(cluster.failing_starts):
             return "QEMU: it cannot start"
         if name not in self.host.guests or self.host.guests[name].is_copy:
+            if why := cluster.on_start(name, self.node):
+                return why
             cluster.starts.append((name, self.node))
-            cluster.on_start(name, self.node)
             self.host.create(name)
         return ""
 
@@ -524,6 +529,7 @@ class Pacemaker:
     def __init__(self, cluster):
         self.cluster, self.nodes = cluster, list(cluster.nodes.values())
         self.quorum, self.maintenance, self.is_probing, self.migrations = True, False, False, 2
+        self.patches = 0
         self.loop, self.fencing = Loop(cluster, None, self.plan), Loop(cluster, None, self.count)
         self.cib = Element("cib", {"have-quorum": "1", "dc-uuid": "1"})
         entries = SubElement(SubElement(self.cib, "configuration"), "nodes")
@@ -541,6 +547,7 @@ class Pacemaker:
                 "standby": one.standby,
                 "unclean": one.unclean,
                 "shutdown": one.shutdown,
+                "maintenance": self.maintenance,
                 "failed": one.at is one and (one.blocked or one.failed),
             }
             for one in self.nodes
@@ -550,8 +557,17 @@ class Pacemaker:
         self.cluster.call(0.01)
         return found
 
+    def shown(self):
+        """What crm_mon shows of the nodes."""
+        found = Element("pacemaker-result")
+        entries = SubElement(found, "nodes")
+        for node in self.nodes:
+            states = {key: str(getattr(node, key)).lower() for key in ("online", "standby", "unclean", "shutdown")}
+            SubElement(entries, "node", states, name=node.name)
+        return found
+
     def patch(self, _before, after):
-        self.cib = after
+        self.cib, self.patches = after, self.patches + 1
         for node in self.nodes:
             node.standby = in_standby(after, node.name)
         self.cluster.stir()
@@ -677,6 +693,7 @@ class SimulatedCluster:
         self.on_start = self.on_stop = lambda _vm, _node: None
         # What happens when the code under test waits: one for each wait.
         self.meanwhile = []
+        self.before_waits = lambda: None
         self.store, self.nodes = Store(self), {name: Node(self, name, memory) for name in names}
         self.pacemaker = Pacemaker(self)
         self.process, self.here = None, self.nodes[names[0]]
@@ -716,6 +733,7 @@ class SimulatedCluster:
     def sleep(self, seconds):
         if self.process is None:
             assert self.clock < 20_000, "it waits for ever"
+            self.before_waits()
             (self.meanwhile.pop(0) if self.meanwhile else int)()
             self.run(max(seconds, 0.5))
         else:
@@ -802,6 +820,30 @@ class SimulatedCluster:
         self.nodes[name].power_off()
         self.run()
 
+    def back(self, name):
+        self.nodes[name].power_on()
+        self.run()
+
+    def ask(self, owner="vms.somebody", **targets):
+        """Ask for migrations, and wait for nothing."""
+        for name, to in targets.items():
+            self.change(partial(rules.ask, name=name, to=to, owner=owner, now=self.now()))
+
+    @property
+    def requests(self):
+        return {name: vm.to for name, vm in self.table.vms.items() if vm.to}
+
+    @property
+    def copies(self):
+        """The targets of the copies that are under way."""
+        return {name: one.to for node in self.nodes.values() for name, one in node.copies.items() if not one.is_over}
+
+    def on(self, node):
+        return {name for name, at in self.at.items() if at == node}
+
+    def stopped(self):
+        return self.table.vms.keys() - self.at.keys()
+
 
 def install(monkeypatch, current):
     """Let the collection's code use the cluster that `current` returns."""
@@ -826,10 +868,11 @@ def install(monkeypatch, current):
     replaced = {
         stored: {"open_store": lambda _seconds: nullcontext(current().store), "random": SimpleNamespace(uniform=min)},
         bell: {"ring": ring},
-        table: {"_record_of": lru_cache(4096)(table._record_of)},
+        table: {"_record_of": RECORD_OF},
         members: {"members_of": lambda _cib, _shown: current().pacemaker.members()},
         cli: {
-            "monitor": lambda: Element("pacemaker-result"),
+            "monitor": lambda: current().pacemaker.shown(),
+            "configuration": lambda: copy.deepcopy(current().pacemaker.cib),
             "sections": lambda *_names: None,
             "query": lambda *_options: copy.deepcopy(current().pacemaker.cib),
             "patch": lambda before, after: current().pacemaker.patch(before, after),
@@ -865,5 +908,7 @@ def started(monkeypatch, folder, *arguments, **options):
     cluster.now, cluster.ended_owners = time.time, ownership.ended
     monkeypatch.setattr(ownership, "FOLDER", folder / "owners")
     install(monkeypatch, lambda: cluster)
+    monkeypatch.setattr(cli, "SETTINGS", str(folder))
+    monkeypatch.setattr(state, "members_of", members.members_of)
     cluster.run()
     return cluster

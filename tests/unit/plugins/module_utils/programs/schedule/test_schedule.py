@@ -1,4 +1,4 @@
-"""When nodes sleep and wake, and where new VMs start, with Pacemaker's own tools on a CIB in a file."""
+"""When nodes sleep and wake, and where new VMs start, on a simulated cluster."""
 
 from __future__ import annotations
 
@@ -14,14 +14,17 @@ from xml.etree import ElementTree as ET
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.base import hours
 from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cli, drain, moves, placement, sleep
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.cib import merge
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import drain, new_vms
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.members import members_of
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cli, sleep
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.attributes import in_standby, set_attribute
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.cib_cluster import SLEEP_HOURS
 from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.load import NodeLoad
 from ansible_collections.cairn.hci.plugins.module_utils.programs.schedule import job, move, need, switch
 
-from .conftest import Build, Show
-from .simulator import ROOMS, gib
+from ...cluster.ha.conftest import ROOMS, amend, build
+
+FIXTURES = (build,)
 
 
 def at(text: str) -> datetime:
@@ -34,13 +37,13 @@ def members(racks: str) -> ET.Element:
     cib = ET.fromstring("<cib><configuration><nodes/></configuration></cib>")
     for number, rack in enumerate(racks, 1):
         ET.SubElement(cib[0][0], "node", uname=f"node{number}", type="remote" if rack == "-" else "member")
-        moves.set_attribute(cib, f"node{number}", "cairn-domain", rack)
+        set_attribute(cib, f"node{number}", "cairn-domain", rack)
     return cib
 
 
 def night(cib: ET.Element, stage: str, since: str, why: str = "") -> ET.Element:
     """Put node3, which may sleep at night, into a stage."""
-    moves.set_attribute(cib, "node3", SLEEP_HOURS, json.dumps(["22:00-06:00"]))
+    set_attribute(cib, "node3", SLEEP_HOURS, json.dumps(["22:00-06:00"]))
     return sleep.with_stage(cib, "node3", stage, at(since).timestamp(), why)
 
 
@@ -64,7 +67,10 @@ def test_hours(text: str, now: str, since: str | None) -> None:
     [("abcd", "4", False), ("abcde", "5", True), ("abcdef", "56", False), ("abc--", "45", True), ("aabbc", "5", False)],
 )
 def test_votes(racks: str, off: str, enough: bool) -> None:
-    assert any(need.too_few_votes(members(racks), {f"node{number}" for number in off})) != enough
+    assert (
+        any(need.too_few_votes(members_of(members(racks), ET.Element("shown")), {f"node{number}" for number in off}))
+        != enough
+    )
 
 
 @pytest.mark.parametrize(
@@ -85,13 +91,13 @@ def test_when_sleep_and_balance_are_due(record: tuple[str, ...], now: str, due: 
     assert (bool(move.due_to_sleep(cib, at(now))), move.balance_is_due(cib, at(now))) == due
 
 
-def test_a_halted_schedule_migrates_nothing_until_that_is_cleared(build: Build, show: Show) -> None:
-    show(build({"a": {}}))
+def test_a_halted_schedule_migrates_nothing_until_that_is_cleared(build: Any) -> None:
+    cluster = build({"a": {}}, {"a": "node1"})
     move.set_property(sleep.HALTED, "a: migrate_to failed.")
     with pytest.raises(ResourceError, match="migrate_to failed") as error:
         move.migrate_batches([[{"name": "a", "to": "node2"}]])
-    cli.ask_pacemaker(*str(error.value).split("'")[1].split())
-    assert not sleep.halted(cli.query())
+    assert f"'crm_attribute -D -n {sleep.HALTED}'" in str(error.value)
+    assert cluster.requests == {}
 
 
 def test_the_nodes_need_no_ansible() -> None:
@@ -100,17 +106,17 @@ def test_the_nodes_need_no_ansible() -> None:
 
 
 def test_the_schedule_does_not_end_a_drain() -> None:
-    cib = night(drain.drained(members("abc"), {"node3"}, {}), "awake", "mon 06:00")
-    assert drain.availability(cib, "node3") == "drained"
+    set_attribute(cib := members("abc"), "node3", "standby", "on")
+    assert in_standby(night(cib, "awake", "mon 06:00"), "node3")
 
 
 @pytest.mark.parametrize(
     ("variables", "harm"),
-    [({}, None), ({"vm_memory": gib(3)}, "without room"), ({"vm_apart": ["web"]}, "breaking vm_apart")],
+    [({}, None), ({"gib": 3}, "without room"), ({"apart": ["web"]}, "breaking vm_apart")],
 )
-def test_what_keeps_a_node_on(build: Build, show: Show, variables: dict[str, Any], harm: str | None) -> None:
+def test_what_keeps_a_node_on(build: Any, variables: dict[str, Any], harm: str | None) -> None:
     cluster = build({name: dict(variables) for name in "abc"}, room=8)
-    found = list(need.harm_of_leaving(cluster.cib, show(cluster), "node3"))
+    found = list(need.harm_of_leaving(cluster.view(), "node3"))
     assert harm in found[0] if harm else not found
 
 
@@ -118,28 +124,22 @@ def test_what_keeps_a_node_on(build: Build, show: Show, variables: dict[str, Any
     ("survive", "node", "losses"),
     [("node", "node4", []), ("domain", "node4", ["node1 and node2 and node5", "east"]), ("domain", "node5", [])],
 )
-def test_a_node_stays_on_for_the_other_domain(
-    build: Build, show: Show, survive: str, node: str, losses: list[str]
-) -> None:
+def test_a_node_stays_on_for_the_other_domain(build: Any, survive: str, node: str, losses: list[str]) -> None:
     # West has room for all VMs but those that are meant to go down with east.
-    local = {name: {"vm_memory": gib(4), "vm_nodes": ["node1", "node2"]} for name in "xy"}
-    vms = {name: {"vm_memory": gib(3)} for name in "abc"} | local
-    cluster = build(vms, nodes=5, room=8, racks=ROOMS | {"node5": "east"})
-    cluster.survive(survive)
-    cluster.place({"a": "node1", "b": "node3", "c": "node3", "x": "node2", "y": "node2"})
-    found = [one for one in need.harm_of_leaving(cluster.cib, show(cluster), node) if re.search("node5|east", one)]
+    local = {name: {"gib": 4, "nodes": ["node1", "node2"]} for name in "xy"}
+    vms = {name: {"gib": 3} for name in "abc"} | local
+    places = {"a": "node1", "b": "node3", "c": "node3", "x": "node2", "y": "node2"}
+    cluster = build(vms, places, 5, 8, ROOMS | {"node5": "east"}, survive)
+    found = [one for one in need.harm_of_leaving(cluster.view(), node) if re.search("node5|east", one)]
     assert found == [f"The loss of {lost} would leave VMs without room." for lost in losses]
 
 
 @pytest.mark.parametrize(
     ("status", "reason"), [(1, "its BMC does not answer"), (2, "its BMC does not switch it on"), (0, "it is on, but")]
 )
-def test_why_a_node_did_not_wake_up(
-    build: Build, show: Show, monkeypatch: pytest.MonkeyPatch, status: int, reason: str
-) -> None:
-    cluster = build({"a": {}})
-    cluster.cib = night(cluster.cib, "asleep", "mon 22:00")
-    show(cluster)
+def test_why_a_node_did_not_wake_up(build: Any, monkeypatch: pytest.MonkeyPatch, status: int, reason: str) -> None:
+    build({"a": {}})
+    cli.amend(lambda cib: night(cib, "asleep", "mon 22:00"))
     monkeypatch.setattr(switch, "run_agent", lambda *_arguments: switch.POWER.get(status))
     monkeypatch.setattr(switch, "wait", lambda *_arguments: False)
     with pytest.raises(ResourceError, match=f"node3 did not wake up: {reason}"):
@@ -157,37 +157,39 @@ def test_why_a_node_did_not_wake_up(
     ],
 )
 def test_what_wakes_a_node(
-    build: Build, show: Show, monkeypatch: pytest.MonkeyPatch, case: dict[str, Any], then: tuple[str, str]
+    build: Any, monkeypatch: pytest.MonkeyPatch, case: dict[str, Any], then: tuple[str, str]
 ) -> None:
-    cluster = build({name: {"vm_memory": gib(case.get("size", 1))} for name in "ab"}, room=8)
+    cluster = build({name: {"gib": case.get("size", 1)} for name in "ab"}, room=8)
     cluster.lose("node3")
-    cluster.cib = night(cluster.cib, case.get("stage", "asleep"), "mon 22:00")
+    cli.amend(lambda cib: night(cib, case.get("stage", "asleep"), "mon 22:00"))
     load = NodeLoad(4, {"vm": case.get("busy", 3)})
     monkeypatch.setattr(job, "measure_load", lambda nodes, _seconds: dict.fromkeys(nodes, load))
     monkeypatch.setattr(switch, "AGENT", "true")
-    shown, now = show(cluster), at(case.get("now", "tue 03:00"))
-    job.wake_sleepers(cluster.cib, now)
-    job.watch_sleepers(cluster.cib, shown, now)
+    now = at(case.get("now", "tue 03:00"))
+    job.wake_sleepers(cli.query(), now)
+    job.watch_sleepers(cluster.view().members, now)
     cib = cli.query()
     assert (sleep.sleepers(cib)["node3"].stage, sleep.sleepers(cib)["node3"].why) == then
-    assert (drain.availability(cib, "node3") == "drained") == (then[0] in sleep.OUT)
+    assert (drain.availability(cluster.view(), "node3") == "drained") == (then[0] in sleep.OUT)
 
 
 @pytest.mark.parametrize(
     ("rules", "sentence"),
     [
         ({}, "node3, which keeps the cluster most even"),
-        ({"vm_apart": ["c"]}, "node2, the best that is left, as node3 is ruled out by vm_apart"),
-        ({"vm_together": ["a"]}, "node1, the best that is left"),
-        ({"vm_prefer": ["node2"]}, "node2, the first in vm_prefer"),
+        ({"apart": ["c"]}, "node2, the best that is left, as node3 is ruled out by vm_apart"),
+        ({"together": ["a"]}, "node1, the best that is left"),
+        ({"prefer": ["node2"]}, "node2, the first in vm_prefer"),
     ],
 )
-def test_a_new_vm_avoids_busy_nodes(build: Build, show: Show, rules: dict[str, Any], sentence: str) -> None:
-    cluster = build({"a": {"vm_together": ["a"]}, "b": {}, "c": {"vm_apart": ["c"]}, "new": rules})
-    cluster.place({"a": "node1", "b": "node2", "c": "node3", "new": None})
+def test_a_new_vm_avoids_busy_nodes(build: Any, rules: dict[str, Any], sentence: str) -> None:
+    places = {"a": "node1", "b": "node2", "c": "node3"}
+    cluster = build(
+        {"a": {"together": ["a"]}, "b": {}, "c": {"apart": ["c"]}, "new": rules | {"wanted": False}}, places
+    )
     loads = {"node1": NodeLoad(4, {"a": 1}), "node2": NodeLoad(4, {"b": 0.5}), "node3": NodeLoad(4, {})}
-    chosen = placement.place_new(cluster.cib, show(cluster), loads, {"new"})
-    cluster.cib = merge(cluster.cib, placement.hints(chosen), ())
-    cluster.then()
-    assert list(cluster.moves) == ["new"]
-    assert sentence in placement.explain_placement("new", str(cluster.at["new"]), chosen["new"])
+    chosen = new_vms.place_new(cluster.table, cluster.view().members, loads, {"new"})["new"]
+    amend(cluster, "new", wanted=True, hint=chosen.node)
+    cluster.run()
+    assert cluster.at == places | {"new": chosen.node}
+    assert sentence in new_vms.explain_placement("new", chosen.node, chosen)

@@ -1,7 +1,6 @@
-"""The modules vm and vm_power, on three nodes where only Ceph is simulated.
+"""The modules vm and vm_power, on three simulated nodes.
 
-Pacemaker's tools work on a CIB in a file, and its scheduler decides where VMs run. The cluster's own agent then starts
-them in libvirt's test driver.
+The real services decide what runs where, and start it in libvirt's test driver.
 """
 
 from __future__ import annotations
@@ -9,30 +8,26 @@ from __future__ import annotations
 import json
 import os
 from collections.abc import Callable, Iterator
-from itertools import count
+from contextlib import nullcontext
 from pathlib import Path
-from types import SimpleNamespace
 from typing import Any
 from xml.etree import ElementTree as ET
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.base import basics
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cli, outcome, waves
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import power as powers
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import vm as vms
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.cib_owners import OURS
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import powered_vms, stored
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import vm as vms
 from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt import cpu
 from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.load import NodeLoad
+from ansible_collections.cairn.hci.plugins.module_utils.programs.agent import vm as agent
 
-from tests.unit.programs import AGENTS, load_program
+from tests.unit.simulated_cluster import GIB, SimulatedCluster, started
 
 from .....ceph import Ceph
 from .....processors import Node, cpu_with
-from .simulator import Cluster
 
 libvirt = pytest.importorskip("libvirt")
 
-AGENT = AGENTS / "vm.py"
 NODES = ("node1", "node2", "node3")
 REGISTRY = "cairn.vms"
 Run = Callable[..., dict[str, Any]]
@@ -49,9 +44,10 @@ WEB: dict[str, Any] = {
 class Site:
     """The nodes."""
 
-    def __init__(self, cluster: Cluster, ceph: Ceph, connections: dict[str, Any], agent: Any) -> None:
-        self.cluster, self.ceph, self.connections, self.agent = cluster, ceph, connections, agent
-        self.tell = cli.patch
+    def __init__(self, cluster: SimulatedCluster, ceph: Ceph, connections: dict[str, Any]) -> None:
+        self.cluster, self.ceph, self.connections = cluster, ceph, connections
+        cluster.on_start, cluster.before_waits = self.start, self.look
+        cluster.on_stop = lambda name, _node: self.domain(name).destroy()
 
     def running(self) -> dict[str, str]:
         """Where each VM runs."""
@@ -67,29 +63,33 @@ class Site:
         """The definitions in the registry."""
         return {name: text.decode() for name, text in self.ceph.pools["vms"].objects.get(REGISTRY, {}).items()}
 
-    def resources(self) -> set[str]:
-        """The IDs of the VMs' elements in the CIB: resources and constraints."""
-        elements = ET.parse(self.cluster.file).getroot().iterfind("configuration/*/*")
-        return {one.get("id", "") for one in elements if one.get("id", "").startswith(OURS)}
+    def record(self, name: str = "web1") -> Any:
+        """A VM in the table."""
+        return self.cluster.table.vms[name]
 
     def state(self) -> tuple[Any, ...]:
         """Everything that the module could change."""
         texts = [one.XMLDesc() for on in self.connections.values() for one in on.listAllDomains()]
-        return self.registry(), self.cluster.file.read_bytes(), texts
+        return self.registry(), self.cluster.table, texts
 
-    def patch(self, before: ET.Element, after: ET.Element) -> None:
-        """Change the CIB, then let Pacemaker react, which first checks where VMs run."""
-        self.tell(before, after)
-        self.cluster.cib = ET.parse(self.cluster.file).getroot()
-        there = self.running()
-        self.cluster.place(dict.fromkeys(self.cluster.at) | there)
-        self.cluster.then()
-        for name, node in self.cluster.at.items():
-            if name in there and there[name] != node:
-                self.domain(name).shutdown()
-            if node and there.get(name) != node:
-                self.agent.connect = lambda _until, node=node: self.connections[node]
-                assert self.agent.start(name) == self.agent.SUCCESS
+    def start(self, name: str, node: str) -> str:
+        """Start a guest as its node does. Return why that has failed, if it has."""
+        with pytest.MonkeyPatch.context() as patch:
+            patch.setattr(agent, "connect", lambda _until: self.connections[node])
+            patch.setattr(agent, "closing", nullcontext)
+            try:
+                agent.start(name, 0)
+            except agent.Failure as error:
+                return str(error)
+        return ""
+
+    def look(self) -> None:
+        """Let the nodes see the guests that others have started and ended."""
+        running, known = self.running(), self.cluster.at
+        for name, node in known.items() - running.items():
+            self.cluster.nodes[node].remove(name, "is destroyed")
+        for name, node in running.items() - known.items():
+            self.cluster.nodes[node].create(name)
 
 
 @pytest.fixture
@@ -122,26 +122,15 @@ def connections(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[dic
 
 
 @pytest.fixture
-def site(
-    build: Callable[..., Cluster], connections: dict[str, Any], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> Site:
+def site(connections: dict[str, Any], tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Site:
     """Three nodes without VMs; the module runs on the first."""
-    ceph, cluster = Ceph(monkeypatch), build({})
-    cluster.then()
-    agent: Any = load_program(AGENT)
+    found = Site(started(monkeypatch, tmp_path, NODES, 64 * GIB), Ceph(monkeypatch), connections)
     monkeypatch.setattr(basics, "SETTINGS", tmp_path / "ha.json")
     basics.SETTINGS.write_text(json.dumps({"pool": "vms", "registry": REGISTRY, "nodes": {}}), encoding="utf-8")
-    found = Site(cluster, ceph, connections, agent)
-    monkeypatch.setenv("CIB_file", str(cluster.file))
     monkeypatch.setattr(os, "uname", lambda: os.uname_result(("Linux", "node1", "6.12", "#1", "x86_64")))
-    for module in (vms, powers):
+    for module in (vms, powered_vms):
         monkeypatch.setattr(module, "connect_to", connections.__getitem__)
     monkeypatch.setattr(vms, "measure_load", lambda nodes, _seconds: dict.fromkeys(nodes, NodeLoad(4, {})))
-    monkeypatch.setattr(outcome, "CALM", 0)
-    monkeypatch.setattr(cli, "SETTINGS", str(basics.SETTINGS))
-    monkeypatch.setattr(cli, "patch", found.patch)
-    # There is no coordinator, and the simulated one has always finished.
-    monkeypatch.setattr(cli, "is_idle", lambda _shown: True)
     return found
 
 
@@ -176,7 +165,7 @@ def test_a_vm_is_created_and_kept(site: Site, vm: Run) -> None:
     assert site.running() == {"web1": "node2"}
     assert not site.domain("web1").isPersistent(), "a definition on a node could be out of date"
     assert site.registry().keys() == {"web1"}
-    assert site.resources() == {"vm-web1", "cairn-prefer-1-web1"}
+    assert (site.record().terms.prefer, site.cluster.pacemaker.patches) == (("node2",), 0)
 
     before = site.state()
     again = vm(**WEB, power="running")
@@ -199,11 +188,11 @@ def test_what_a_running_vm_can_take_is_changed_at_once(site: Site, vm: Run) -> N
     for text in (site.domain("web1").XMLDesc(), site.registry()["web1"]):
         assert "current='3'" in text
         assert "<description>new<" in text
-    assert site.resources() == {"vm-web1", "cairn-prefer-1-web1", "cairn-prefer-2-web1"}
+    assert (site.record().terms.prefer, site.record().terms.vcpus) == (("node2", "node3"), 3)
     assert not vm(**more)["changed"]
 
 
-def test_a_pending_restart_is_reported_until_pacemaker_may_restart_the_vm(site: Site, vm: Run) -> None:
+def test_a_pending_restart_is_reported_until_the_cluster_may_restart_the_vm(site: Site, vm: Run) -> None:
     vm(**WEB, power="running")
     number = site.domain("web1").ID()
     check = vm(**WEB, watchdog=True, check_mode=True)
@@ -237,36 +226,26 @@ def test_power(site: Site, vm: Run) -> None:
 
 
 def test_a_vm_is_removed(site: Site, vm: Run) -> None:
-    empty = site.resources()
     vm(**WEB, power="running")
     before = site.state()
     assert vm(name="web1", state="absent", check_mode=True)["changed"]
     assert site.state() == before
 
     assert vm(name="web1", state="absent")["vms"] == [{"name": "web1", "state": "absent", "changed": True}]
-    assert (site.running(), site.registry(), site.resources()) == ({}, {}, empty)
+    assert (site.running(), site.registry(), site.cluster.table.vms) == ({}, {}, {})
     assert not vm(name="web1", state="absent")["changed"]
 
 
 def test_vms_of_one_task(site: Site, vm: Run) -> None:
-    """Their affinity is updated when one is removed; a VM that the task does not list is not touched."""
+    """A VM that the task does not list is not touched."""
     vm(**{**WEB, "name": "other"}, power="running")
     vms = [{**WEB, "name": f"web{n}", "apart": ["web"], "power": "running"} for n in (1, 2, 3)]
     assert [one["changed"] for one in vm(vms=vms)["vms"]] == [True] * 3
     assert {site.running()[one["name"]] for one in vms} == set(NODES)
-    assert "cairn-apart-web" in site.resources()
     vms = [vms[0], *({"name": one["name"], "state": "absent"} for one in vms[1:])]
     assert [one["state"] for one in vm(vms=vms)["vms"]] == ["present", "absent", "absent"]
     assert site.running().keys() == {"other", "web1"}
-    assert "cairn-apart-web" not in site.resources()
     assert not vm(vms=vms)["changed"]
-
-
-@pytest.mark.parametrize(("by", "gone"), [("node", "web2"), ("domain", "web1")])
-def test_a_removed_vm_leaves_the_constraints_of_unlisted_ones(site: Site, vm: Run, by: str, gone: str) -> None:
-    vm(vms=[{**WEB, "name": name, "apart": ["web"], "apart_by": by} for name in ("web1", "web2")])
-    vm(name=gone, state="absent")
-    assert [name for name in site.resources() if name.startswith(("cairn-apart", "cairn-domain"))] == []
 
 
 @pytest.mark.parametrize("home", ["node1", "node3"])
@@ -286,11 +265,11 @@ def test_a_domain_of_one_node_is_taken_over_as_it_runs(
 
 
 def test_an_interrupted_run_is_finished_by_the_next(site: Site, vm: Run, monkeypatch: pytest.MonkeyPatch) -> None:
-    def killed(_before: ET.Element, _after: ET.Element) -> None:
+    def killed(_change: object) -> None:
         raise KeyboardInterrupt
 
     with monkeypatch.context() as patched:
-        patched.setattr(cli, "patch", killed)
+        patched.setattr(stored, "order", killed)
         with pytest.raises(KeyboardInterrupt):
             vm(**WEB, power="running")
     assert site.registry().keys() == {"web1"}
@@ -301,7 +280,7 @@ def test_an_interrupted_run_is_finished_by_the_next(site: Site, vm: Run, monkeyp
 
 def test_a_vm_that_no_node_can_take_is_an_error(site: Site, vm: Run) -> None:
     message = vm(**{**WEB, "memory": "1TiB"}, power="running")["msg"]
-    assert message == "web1 is not running: no node can take it; see 'crm_mon -1'"
+    assert message.startswith("web1 is not running: no node can take it: it needs ")
     assert vm(**WEB, power="running")["vms"][0]["power"] == "running"
 
 
@@ -328,7 +307,7 @@ def test_what_is_not_given_is_left_alone(site: Site, vm: Run) -> None:
 def test_a_vm_that_failed_is_still_to_run(site: Site, vm: Run) -> None:
     vm(**WEB, power="running")
     site.domain("web1").destroy()
-    assert not vm(**WEB)["changed"], "Pacemaker starts it again"
+    assert not vm(**WEB)["changed"], "its node starts it again"
 
 
 @pytest.fixture
@@ -364,13 +343,13 @@ def test_vms_can_move_to_an_older_processor_after_their_next_start(site: Site, v
     assert changed["diff"] == check["diff"]
     assert changed["diff"]["after"]["web1"].keys() == {"node_cpus", "resource"}
     assert (changed["vms"][0]["closed_nodes"], site.domain("web1").ID()) == (["node3"], number)
-    assert "cairn-cpu-node3" in site.resources()
+    assert "node3" in site.record().closed
     assert not vm(**web)["changed"]
 
     for power in ("stopped", "running"):
         restarted = vm(**{**web, "power": power})["vms"][0]
     assert ("closed_nodes" in restarted, features()) == (False, {"aes"})
-    assert "cairn-cpu-node3" not in site.resources()
+    assert not site.record().closed
 
     # When the old server is gone, VMs get the whole processor again.
     ages["node3"] = Node("aes", "avx", "avx2")
@@ -382,7 +361,7 @@ def test_where_a_new_vm_can_t_move_is_known_at_once(site: Site, vm: Run, ages: d
     ages["node3"] = Node("aes", "avx", "avx2", vendor="AMD")
     web = {**WEB, "cpu_model": "host-passthrough", "power": "running"}
     vm(**web)
-    assert "cairn-cpu-node3" in site.resources()
+    assert "node3" in site.record().closed
     assert not vm(**web)["changed"]
 
 
@@ -410,7 +389,7 @@ def test_cores_keep_a_vm_from_a_node_with_another_debian(
     ages.update(node1=Node("aes"), node2=Node("aes"), node3=Node("aes", version=9))
     vm(**WEB, cpu_model="Nehalem", hardware=hardware, power="running")
     closed = hardware == 2
-    assert ("cairn-cpu-node3" in site.resources()) is closed
+    assert ("node3" in site.record().closed) is closed
     expected = [cpu.OTHER_RELEASE.format("web1", "node3")] * closed
     assert warnings == list(cpu.failing_moves({"web1": ("node2", "node3")}).values()) == expected
 
@@ -431,23 +410,22 @@ def test_a_guest_that_can_t_get_the_common_cpu_gets_that_of_its_node(
     site: Site, vm: Run, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     vm(**WEB, cpu_model="host-model")
-    site.agent.connect = lambda _until: site.connections["node2"]
-    monkeypatch.setattr(site.agent, "with_cpu", lambda _xml, _cpu: "<domain/>")
-    assert site.agent.start("web1") == site.agent.SUCCESS
+    monkeypatch.setattr(agent, "with_cpu", lambda _xml, _cpu: "<domain/>")
+    assert site.start("web1", "node2") == ""
     assert "host-model" in site.domain("web1").XMLDesc()
 
 
-def test_what_an_agent_changes_in_a_cpu(site: Site) -> None:
+def test_what_an_agent_changes_in_a_cpu() -> None:
     """Only the default, and not the features that somebody chose, nor the CPU's place in the guest."""
     inner = "<topology sockets='1' cores='2' threads='1'/><feature policy='disable' name='avx'/>"
     plain = f"<domain type='{{}}'><cpu mode='{{}}'><model fallback='allow'/>{inner}</cpu></domain>"
     for kind, mode in (("kvm", "host-passthrough"), ("kvm", "maximum"), ("kvm", "custom"), ("qemu", "custom")):
         text = plain.format(kind, mode)
-        assert site.agent.with_cpu(text, cpu_with("aes")) == text
+        assert agent.with_cpu(text, cpu_with("aes")) == text
     for text in ("<domain type='kvm'/>", plain.format("kvm", "host-model")):
-        assert site.agent.with_cpu(text, "") == text
+        assert agent.with_cpu(text, "") == text
     for kind, mode in (("kvm", "host-model"), ("qemu", "maximum")):
-        found = ET.fromstring(site.agent.with_cpu(plain.format(kind, mode), cpu_with("aes", "avx"))).find("cpu")
+        found = ET.fromstring(agent.with_cpu(plain.format(kind, mode), cpu_with("aes", "avx"))).find("cpu")
         assert found is not None
         assert (found.attrib, found.findtext("model")) == ({"mode": "custom", "match": "exact"}, "Nehalem")
         assert [(one.get("name"), one.get("policy")) for one in found.iterfind("feature")] == [
@@ -514,7 +492,7 @@ def test_a_guest_that_hangs_is_reset_or_powered_off(
     assert not switch("powered_off", "web1")["changed"]
 
 
-def test_the_power_of_a_domain_that_pacemaker_does_not_manage(
+def test_the_power_of_a_domain_that_is_not_highly_available(
     site: Site, switch: Run, connections: dict[str, Any]
 ) -> None:
     own = "<domain type='test'><name>NAME</name><memory unit='GiB'>1</memory><os><type>hvm</type></os></domain>"
@@ -539,22 +517,22 @@ def test_a_vm_is_pinned_to_its_disks_which_are_where_it_runs(site: Site, vm: Run
     assert site.running() == {"web1": "node3"}
     assert not vm(**WEB, power="running", disks_on="node1")["changed"], "the plan is older than a migration"
     vm(**WEB, power="running")
-    assert (site.running(), "cairn-disks-web1" in site.resources()) == ({"web1": "node3"}, False)
+    assert (site.running(), bool(site.record().pin)) == ({"web1": "node3"}, False)
 
 
 def test_a_vm_starts_on_the_first_node_of_its_pair_and_keeps_that_pair(site: Site, vm: Run) -> None:
     web = WEB | {"prefer": []}  # A preference would count for more.
     vm(**web, power="running", pair=["node3", "node2"])
-    assert (site.running(), "cairn-pair-web1" in site.resources()) == ({"web1": "node3"}, True)
+    assert (site.running(), bool(site.record().pair)) == ({"web1": "node3"}, True)
     assert not vm(**web, power="running", pair=["node1", "node2"])["changed"], "the plan is older than the pair"
     vm(**web, power="running")
-    assert (site.running(), "cairn-pair-web1" in site.resources()) == ({"web1": "node3"}, False)
+    assert (site.running(), bool(site.record().pair)) == ({"web1": "node3"}, False)
 
 
 @pytest.mark.parametrize("drained", [False, True])
 def test_a_start_on_a_drained_node_warns(site, switch, connections, monkeypatch, drained) -> None:
     warnings: list[str] = []
-    monkeypatch.setattr(f"{vms.__package__}.power.warn", warnings.append)
+    monkeypatch.setattr(powered_vms, "warn", warnings.append)
     own = "<domain type='test'><name>own</name><memory unit='GiB'>1</memory><os><type>hvm</type></os></domain>"
     connections["node2"].defineXML(own)
     site.cluster.standby("node2", on=drained)
@@ -563,112 +541,29 @@ def test_a_start_on_a_drained_node_warns(site, switch, connections, monkeypatch,
     assert site.running() == {"own": "node2"}
 
 
-@pytest.fixture
-def written(site: Site, monkeypatch: pytest.MonkeyPatch) -> list[dict[str, str]]:
-    """The power of the VMs after each change of the CIB, if a wave has two VMs."""
-    found: list[dict[str, str]] = []
-
-    def patch(before: ET.Element, after: ET.Element) -> None:
-        found.append(vms.powers(after))
-        site.patch(before, after)
-
-    monkeypatch.setattr(cli, "patch", patch)
-    monkeypatch.setattr(waves, "_is_idle", lambda: cli.is_idle(cli.monitor()))
-    monkeypatch.setattr(waves, "FEW", 2 * len(NODES))
-    monkeypatch.setattr(waves, "FIRST", 2 * len(NODES))
-    monkeypatch.setattr(waves, "time", SimpleNamespace(monotonic=count(0, 15).__next__, sleep=lambda _seconds: None))
-    return found
-
-
 def small(*names: str) -> list[dict[str, Any]]:
     """VMs without disks that should run."""
     return [{"name": name, "vcpus": 1, "memory": "128MiB", "power": "running"} for name in names]
 
 
-def test_many_new_vms_are_probed_in_waves_and_then_start_in_their_order(
-    site: Site, vm: Run, written: list[dict[str, str]]
-) -> None:
+def test_new_vms_start_in_their_order(site: Site, vm: Run) -> None:
     first, second, third = small(*"abc")
-    vm(vms=[first | {"start_after": ["c"]}, second, third])
-    assert written[:2] == [dict.fromkeys(names, "stopped") for names in ("ab", "abc")]
-    assert [sorted(name for name in one if one[name] == "running") for one in written[2:4]] == [[*"bc"], [*"abc"]]
-    assert site.running().keys() == set("abc")
-    assert not vm(vms=[first | {"start_after": ["c"]}, second, third])["changed"]
+    listed = [first | {"start_after": ["b"]}, second | {"start_after": ["c"]}, third]
+    vm(vms=listed)
+    assert [name for name, _node in site.cluster.starts] == [*"cba"]
+    assert not vm(vms=listed)["changed"]
 
 
-@pytest.mark.parametrize(
-    ("seconds_per_vm", "sizes"), [(0.01, [4, 8, 16, 12]), (3, [4, 5, 5, 5, 5, 5, 5, 5, 1]), (20, [4, *[1] * 36])]
-)
-def test_waves_follow_the_speed_of_pacemaker(seconds_per_vm: float, sizes: list[int], monkeypatch: Any) -> None:
-    found: list[int] = []
-    spent: list[float] = []
-
-    def answer(_tool: str, option: str, *_more: str) -> str:
-        if option == "--dc_lookup":
-            return '<result><dc node_name="node2"/></result>'
-        spent.append(found[-1] * seconds_per_vm)
-        return '<result><crmd node_name="node2" state="S_IDLE"/></result>'
-
-    monkeypatch.setattr(waves, "time", SimpleNamespace(monotonic=lambda: sum(spent), sleep=lambda _seconds: None))
-    monkeypatch.setattr(cli, "ask_pacemaker", answer)
-    for wave in waves.paced(list(range(40)), 16):
-        found += [len(wave)]
-        spent += [30]  # to write it
-    assert found == sizes
+def test_a_start_that_fails_everywhere_says_why_and_the_next_one_tries_again(site: Site, vm: Run, switch: Run) -> None:
+    site.cluster.broken = {"web1"}
+    message = vm(**WEB, power="running")["msg"]
+    assert message.startswith("web1 is not running: it has failed on node")
+    assert message.endswith("QEMU: it cannot start.")
+    site.cluster.broken = set()
+    assert switch("running", "web1")["vms"][0]["node"] == "node2"
 
 
-def test_waves_keep_what_others_start_and_stop_meanwhile(
-    site: Site, vm: Run, written: list[dict[str, str]], monkeypatch: pytest.MonkeyPatch
-) -> None:
-    def start_f() -> bool:
-        if written[-1].get("a") == "running" and written[-1]["f"] == "stopped":
-            before, after = cli.configuration(), cli.configuration()
-            for pair in after.iterfind(".//primitive[@id='vm-f']//nvpair[@name='target-role']"):
-                pair.set("value", "Started")
-            cli.patch(before, after)
-        return True
-
-    monkeypatch.setattr(waves, "_is_idle", start_f)
-    monkeypatch.setattr(vms.Vms, "left_off", lambda _self, names: {"c"} & set(names))
-    vm(vms=small(*"abcdef"))
-    powers_of_f = [one.get("f") for one in written]
-    assert set(powers_of_f[powers_of_f.index("running") :]) == {"running"}
-    assert site.running().keys() == set("abdef")
-
-
-@pytest.mark.usefixtures("written")
-def test_a_vm_that_should_be_paused_does_not_run_until_the_last_wave(
-    site: Site, vm: Run, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    paused: list[int] = []
-
-    def look() -> bool:
-        states = [one.state()[0] for there in site.connections.values() for one in there.listAllDomains()]
-        paused.append(states.count(libvirt.VIR_DOMAIN_PAUSED))
-        return True
-
-    monkeypatch.setattr(waves, "_is_idle", look)
-    vm(vms=[one | {"power": "paused"} for one in small(*"abcdef")])
-    assert paused[-1] >= 2
-
-
-def test_vms_that_run_are_handed_over_without_a_wave(site: Site, vm: Run, written: list[dict[str, str]]) -> None:
-    xml = "<domain type='test'><name>a</name><memory unit='MiB'>128</memory><os><type>hvm</type></os></domain>"
-    site.connections["node2"].defineXML(xml).create()
-    vm(vms=small(*"abcd"))
-    assert [one.get("a") for one in written[:4]] == [None, None, "running", "running"]
-
-
-def test_a_run_that_ends_between_two_waves_is_finished_by_the_next(
-    site: Site, vm: Run, written: list[dict[str, str]], monkeypatch: pytest.MonkeyPatch
-) -> None:
-    def interrupt(_shown: ET.Element) -> bool:
-        raise KeyboardInterrupt
-
-    with monkeypatch.context() as patched:
-        patched.setattr(cli, "is_idle", interrupt)
-        with pytest.raises(KeyboardInterrupt):
-            vm(vms=small(*"abcde"))
-    vm(vms=small(*"abcde"))
-    assert [len(one) for one in written[:3]] == [2, 4, 5]
-    assert site.running().keys() == set("abcde")
+def test_nothing_changes_before_the_changeover(site: Site, vm: Run) -> None:
+    site.cluster.change(lambda table: setattr(table, "active", False))
+    assert "run site.yml first" in vm(**WEB, power="running")["msg"]
+    assert site.running() == {}

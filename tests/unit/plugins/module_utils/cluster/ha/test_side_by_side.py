@@ -7,9 +7,8 @@ from contextvars import Context
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.base import basics
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import vm as vms
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations import claiming, stamps
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cib_migrations, cli
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import vm as vms
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
 from .test_vm import NODES, connections, site, switch
@@ -57,9 +56,7 @@ def there(request):
 
 
 def apart(there):
-    return [
-        one.get("id") for one in there.cluster.cib.iterfind(".//rsc_colocation[@id='cairn-apart-web']//resource_ref")
-    ]
+    return [name for name, vm in there.cluster.table.vms.items() if vm.terms.apart]
 
 
 def test_a_removal_does_not_stop_a_vm_that_is_started_meanwhile(steps, there, request, monkeypatch):
@@ -67,7 +64,7 @@ def test_a_removal_does_not_stop_a_vm_that_is_started_meanwhile(steps, there, re
     wait_for, start = vms.Vms.wait_for, request.getfixturevalue("switch")
 
     def slowly(self, powers):
-        if powers == {"a": "stopped"}:
+        if powers == {"a": False}:
             start("running", "b")
         wait_for(self, powers)
 
@@ -100,17 +97,17 @@ def test_an_older_run_undoes_no_change_removal_or_new_vm(steps, there):
     assert list(result["diff"][0]["after"]) == ["d"]
     assert there.running().keys() == set("abde")
     assert "current='2'" in there.registry()["a"]
-    assert apart(there) == ["vm-a", "vm-b", "vm-e"]
+    assert apart(there) == ["a", "b", "e"]
 
 
-def test_a_task_changes_the_constraints_of_its_vm_but_not_the_vms_in_them(steps, there):
+def test_a_task_changes_the_labels_of_its_vm_but_not_the_other_vms_with_them(steps, there):
     steps(a={"power": "running", **APART}, b={"power": "running", **APART}, c={"power": "running"})
     others = {"a": {"power": "stopped", "vcpus": 2, **APART}, "b": APART, "unborn": APART}
     before = there.registry()
     assert list(steps(only="c", c=APART, **others)["diff"][0]["after"]) == ["c"]
-    assert (apart(there), there.registry(), len(there.running())) == (["vm-a", "vm-b", "vm-c"], before, 3)
+    assert (apart(there), there.registry(), len(there.running())) == (["a", "b", "c"], before, 3)
     steps(only="c", c={}, **others)
-    assert apart(there) == ["vm-a", "vm-b"]
+    assert apart(there) == ["a", "b"]
     assert not steps(a=APART, b=APART, c={})["changed"]
 
 
@@ -126,7 +123,7 @@ def test_a_power_off_during_another_vms_shutdown_is_not_undone(steps, there, req
     wait_for, cut = vms.Vms.wait_for, request.getfixturevalue("switch")
 
     def slowly(self, powers):
-        if powers == {"b": "stopped"}:
+        if powers == {"b": False}:
             Context().run(cut, "powered_off", "a")
         wait_for(self, powers)
 
@@ -143,14 +140,14 @@ def test_the_vm_that_decides_about_a_label_changes_it_for_all(steps, then):
         assert not steps(a=own, b=APART, c=APART)["changed"]
 
 
-def test_a_change_just_after_a_migration_keeps_its_override(steps):
-    """Without it, the declined move would count again, and the VM would be restarted."""
-    steps(a={"power": "running"})
-    cib = cli.query()
-    cli.patch(cib, cib_migrations.overridden(cib, ["a"], cib_migrations.FOLLOW, "node2"))
-    assert not steps(a={})["changed"]
+def test_a_change_during_a_migration_leaves_it_alone(steps, there):
+    steps(a={"power": "running", "prefer": ["node1"]})
+    there.cluster.endless = {"a"}
+    there.cluster.ask(a="node2")
+    there.cluster.before_waits = lambda: None
+    there.cluster.run(5)
     assert steps(only="a", a={"priority": 3})["changed"]
-    assert list(cib_migrations.overrides(cli.query())) == ["a"]
+    assert there.cluster.copies == there.cluster.requests == {"a": "node2"}
 
 
 REFUSED = {"memory": "plenty"}
