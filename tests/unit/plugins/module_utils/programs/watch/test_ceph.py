@@ -108,3 +108,18 @@ def test_the_tables_are_those_that_others_write():
         "backups": backups.OBJECT,
         "mirrors": job.STATE,
     }.items() < records.TABLES.items()
+
+
+def test_the_table_of_the_vms_is_told_whole_at_first_even_if_it_is_empty():
+    said, store = [], MemoryStore()
+    reader = records.Records(SimpleNamespace(say=lambda **news: said.append(news)), ("ha",))
+    reader.look("", store)
+    store.put("cairn.ha", {"on/node1/web1": "{}"})
+    reader.look("", store)
+    store.put("cairn.ha", {"on/node2/web1": "{}"}, ["on/node1/web1"])
+    reader.look("", store)
+    assert said == [
+        {"ha": {}, "whole": True},
+        {"ha": {"on/node1/web1": "{}"}},
+        {"ha": {"on/node1/web1": None, "on/node2/web1": "{}"}},
+    ]
