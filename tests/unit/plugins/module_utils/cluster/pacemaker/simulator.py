@@ -1,25 +1,22 @@
-"""Run Pacemaker's own scheduler on the CIB of an inventory: which VM runs where after an event, without any real VM."""
+"""Run Pacemaker's own scheduler on the CIB of an inventory: what it does after an event, without any real node."""
 
 from __future__ import annotations
 
 import bz2
-import copy
 import hashlib
 import itertools
 import shutil
 import subprocess
 from collections.abc import Mapping
 from pathlib import Path
-from typing import Any, TypeAlias
+from typing import Any
 from xml.etree import ElementTree
 from xml.etree.ElementTree import Element, SubElement
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.base.units import MIB
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cib
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.cib import merge, node_resource
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.cib_cluster import cluster_elements
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.cib_owners import our_elements
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.cib_vms import fill_in, vm_elements
 from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.options import overhead
 from ansible_collections.cairn.hci.plugins.plugin_utils.capacity.reserve import advised_reserve
 
@@ -40,7 +37,6 @@ EMPTY = """
   <status/>
 </cib>
 """
-ROOMS = {"node1": "east", "node2": "east", "node3": "west", "node4": "west"}
 
 
 def gib(size: int) -> str:
@@ -73,10 +69,6 @@ def empty(members: list[dict[str, Any]]) -> Element:
     return cib
 
 
-# As text, because ansible-test checks this file for the oldest Python that Ansible supports on nodes.
-Moves: TypeAlias = "dict[str, tuple[str, str | None, str | None]]"
-
-
 def transient(number: str) -> Element:
     """Return the attributes that each member reports when it joins."""
     found = Element("transient_attributes", id=number)
@@ -86,24 +78,21 @@ def transient(number: str) -> Element:
 
 
 def history(cib: Element, at: dict[str, str | None]) -> None:
-    """Record where each VM runs, and that no other resource was found anywhere.
+    """Record where resources run, and that they were found nowhere else.
 
-    crm_simulate could do this, but it writes the whole CIB after each action, which takes minutes for many VMs. The
+    crm_simulate could do this, but it writes the whole CIB after each action, which takes minutes for many nodes. The
     entries have all attributes of real ones, so the CIB has its real size.
     """
-    vm = {"class": "ocf", "provider": "cairn", "type": "vm"}
     for place, node in enumerate(cib.iter("node_state")):
         resources = node.find("lrm/lrm_resources")
         assert resources is not None
         resources.clear()
         for call, primitive in enumerate(cib.iterfind("configuration/resources/primitive"), 10):
             name = primitive.get("id", "")
-            if node.get("remote_node") and not name.startswith("vm-"):
+            if node.get("remote_node") and name != node_resource(node.get("uname", "")):
                 continue
-            entry = SubElement(
-                resources, "lrm_resource", {"id": name, **vm} if name.startswith("vm-") else agent(primitive)
-            )
-            there = at.get(name.removeprefix("vm-")) == node.get("uname")
+            entry = SubElement(resources, "lrm_resource", primitive.attrib)
+            there = at.get(name) == node.get("uname")
             task, code = ("start", 0) if there else ("monitor", 7)
             own = digest(primitive)
             key = f"{call * 16 + place}:0:{code}:7a0035c6-aefc-46ce-973b-b54d4d7289c7"
@@ -123,59 +112,23 @@ def digest(primitive: Element) -> str:
     return hashlib.md5(f" <parameters{text}/>\n".encode(), usedforsecurity=False).hexdigest()
 
 
-def agent(primitive: Element) -> dict[str, str]:
-    """Return the history entry of a fence device or a remote node's connection."""
-    return dict(primitive.attrib)
-
-
-def moves(answer: Element) -> Moves:
-    """Return the actions on VMs in the output of crm_simulate."""
-    return {
-        one.get("resource", "").removeprefix("vm-"): (
-            one.get("action", ""),
-            one.get("source"),
-            one.get("dest") or (one.get("node") if one.get("action") == "start" else None),
-        )
-        for one in answer.iterfind("actions/rsc_action")
-        if one.get("resource", "").startswith("vm-")
-    }
-
-
-def vm_ids(found: Element) -> set[str]:
-    """Return the IDs of the resources and constraints that the module vm takes for its own."""
-    return {one.attrib["id"] for _section, one in our_elements(found)}
-
-
 class Cluster:
     """A cluster in a file."""
 
-    def __init__(self, plan: dict[str, Any], folder: Path, *, spread: bool = False) -> None:
-        """All nodes online, all VMs started: where the scheduler wants, or to save its time, `spread` evenly."""
+    def __init__(self, plan: dict[str, Any], folder: Path) -> None:
+        """All nodes are online, and their resources run at home."""
         self.file = folder / "cib.xml"
         self.plan = plan
-        self.cib = cib.merge(empty(plan["ha"]["members"]), cluster_elements(plan["ha"]), [])
-        self.cib = cib.merge(self.cib, fill_in(self.cib, vm_elements(plan["ha_vms"])), vm_ids(self.cib))
-        names = [spec["name"] for spec in plan["ha_vms"]]
-        self.at: dict[str, str | None] = dict.fromkeys(names)
+        self.cib = merge(empty(plan["ha"]["members"]), cluster_elements(plan["ha"]), [])
         full = [one["name"] for one in plan["ha"]["members"] if one["id"]]
         # The member that has the connection to each remote node.
         self.connected: dict[str, str | None] = dict(zip(plan["ha"]["remotes"], itertools.cycle(full)))
-        self.moves: Moves = {}
-        if spread:
-            self.place(dict(zip(names, itertools.cycle(one["name"] for one in plan["ha"]["members"]))))
-            return
         self.place({})
-        self.moves = self.decide()
-        self.place({name: to for name, (_action, _from, to) in self.moves.items()})
-
-    def survive(self, what: str) -> None:
-        """Set ha_survive, without the disks and votes that preflight would ask for."""
-        self.cib = cib.merge(self.cib, cluster_elements(self.plan["ha"] | {"survive": what}), [])
 
     def place(self, at: Mapping[str, str | None]) -> None:
-        """Set where VMs run."""
-        self.at |= at
-        history(self.cib, self.at | self.connected)
+        """Set where resources run, beside those of the nodes and their connections."""
+        homes = {node_resource(one["name"]): one["name"] for one in self.plan["ha"]["members"]}
+        history(self.cib, {**homes, **self.connected, **at})
 
     def ask(self, *options: str) -> Element:
         """Run crm_simulate on the CIB."""
@@ -183,27 +136,25 @@ class Cluster:
         command = [tool("crm_simulate"), "--output-as=xml", f"--xml-file={self.file}", *options]
         return ElementTree.fromstring(subprocess.run(command, check=True, capture_output=True, text=True).stdout)
 
-    def decide(self, *events: str) -> Moves:
-        """Return what the cluster would do after an event (an option of crm_simulate): action, from and to by VM."""
-        return moves(self.ask("--run", *events))
-
-    def then(self, *events: str) -> None:
-        """Let an event happen and the cluster react: `moves` has its actions, `at` where each VM is afterwards."""
+    def then(self, *events: str) -> list[str]:
+        """Let an event (an option of crm_simulate) happen, and return the fencings, starts and stops in their order."""
         answer = self.ask("--simulate", f"--save-output={self.file}", *events)
         self.cib = ElementTree.parse(self.file).getroot()
-        self.moves = moves(answer)
-        revised = answer.find("revised_cluster_status")
-        status = answer.find("cluster_status") if revised is None else revised
-        assert status is not None
-        for one in status.iter("resource"):
-            node = one.find("node")
-            if one.get("id", "").startswith("vm-"):
-                self.at[one.get("id", "").removeprefix("vm-")] = None if node is None else node.get("name")
+        found = []
+        for one in answer.iterfind("transition/*"):
+            if one.tag == "fencing_action":
+                found.append(f"fence {one.get('target')}")
+            elif one.tag == "rsc_action" and one.get("op") in ("start", "stop"):
+                found.append(f"{one.get('op')} {one.get('resource')} on {one.get('node')}")
+            elif one.tag == "cluster_action" and one.get("task") == "do_shutdown":
+                found.append(f"shutdown {one.get('node')}")
+        return found
 
-    def lose(self, node: str) -> None:
-        """Let a node fail and be fenced."""
+    def lose(self, node: str) -> list[str]:
+        """Let a node fail."""
         self.forget(node)
-        self.then(f"--node-fail={node}")
+        member = self.connected.get(node)
+        return self.then(f"--op-inject={node}_monitor_5000@{member}=1" if member else f"--node-fail={node}")
 
     def forget(self, node: str) -> None:
         """Remove from the status what Pacemaker removes for a lost node."""
@@ -216,20 +167,11 @@ class Cluster:
         assert found is not None
         return found
 
-    def loss(self, node: str) -> Moves:
-        """Return what the cluster would do if a node were lost."""
-        before = copy.deepcopy(self.cib)
-        self.forget(node)
-        member = self.connected.get(node)
-        decided = self.decide(f"--op-inject={node}_monitor_5000@{member}=1" if member else f"--node-fail={node}")
-        self.cib = before
-        return decided
-
-    def back(self, node: str) -> None:
+    def back(self, node: str) -> list[str]:
         """Let a lost node return, running nothing."""
         state = self.state(node)
         state.append(transient(state.get("id", "")))
-        self.then(f"--node-up={node}")
+        return self.then(f"--node-up={node}")
 
     def standby(self, node: str, *, on: bool) -> None:
         """Put a node in standby or take it out, as `crm_standby` does."""
@@ -238,15 +180,6 @@ class Cluster:
         attributes = Element("instance_attributes", id=f"nodes-{node}")
         SubElement(attributes, "nvpair", id=f"nodes-{node}-standby", name="standby", value="on" if on else "off")
         entry[:] = [one for one in entry if one.get("id") != f"nodes-{node}"] + [attributes]
-        self.then()
-
-    def on(self, node: str) -> set[str]:
-        """Return the VMs on a node."""
-        return {name for name, where in self.at.items() if where == node}
-
-    def stopped(self) -> set[str]:
-        """Return the VMs that run nowhere."""
-        return {name for name, where in self.at.items() if where is None}
 
     def size(self) -> int:
         """Return the size of the CIB in a message, which Pacemaker compresses like this (lib/common/strings.c)."""
@@ -260,17 +193,15 @@ class Cluster:
         return done.stdout + done.stderr
 
 
-def simulated(
-    folder: Path, vms: dict[str, dict[str, Any]], *, nodes: int = 3, room: int = 64, racks: dict[str, str] | None = None
-) -> Cluster:
-    """Return a cluster with `room` GiB on each node. By default, a VM takes 1 GiB."""
-    return Cluster(planned(folder, vms, nodes, room, racks), folder)
+def simulated(folder: Path, nodes: int = 3) -> Cluster:
+    """Return a cluster without VMs."""
+    return Cluster(planned(folder, {}, nodes), folder)
 
 
 def planned(
     folder: Path, vms: dict[str, dict[str, Any]], nodes: int, room: int = 64, racks: dict[str, str] | None = None
 ) -> dict[str, Any]:
-    """Return the plan of such a cluster."""
+    """Return the plan of a cluster with `room` GiB on each node. By default, a VM takes 1 GiB."""
     world = World(folder / "no-image")
     for place in range(4, nodes + 1):
         world.add_node(f"node{place}")

@@ -12,29 +12,23 @@ from xml.etree.ElementTree import Element
 
 import pytest
 from ansible_collections.cairn.hci.plugins.filter.ha import cib_elements
+from ansible_collections.cairn.hci.plugins.module_utils.base.command import CommandFailed
 from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cib as pacemaker_cib
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cib_element, cli
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.cib_cluster import cluster_elements
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.cib_vms import fill_in, vm_elements
 
 from .conftest import Build
-from .simulator import Cluster, vm_ids
+from .simulator import Cluster
 
 UNIT = Path(__file__).parents[6] / "roles/ha/templates/pacemaker.service.j2"
-VMS: dict[str, dict[str, Any]] = {
-    "web1": {"vm_apart": ["web"], "vm_prefer": ["node2"], "vm_nodes": ["node2", "node3"], "vm_start_after": ["db1"]},
-    "web2": {"vm_apart": ["web"], "vm_guest_shutdown": "restart", "vm_shutdown_timeout": 300},
-    "db1": {"vm_together": ["db"], "vm_priority": 5},
-    "db2": {"vm_together": ["db"], "vm_affinity_strict": True},
-}
 FOREIGN = """
 <configuration>
   <crm_config>
     <cluster_property_set id="x"><nvpair id="x-1" name="batch-limit" value="10"/></cluster_property_set>
   </crm_config>
   <resources><primitive id="vip" class="ocf" provider="heartbeat" type="IPaddr2"/></resources>
-  <constraints><rsc_location id="cli-ban-vm-web1-on-node1" rsc="vm-web1" node="node1" score="-INFINITY"/></constraints>
+  <constraints><rsc_location id="cli-ban-vip-on-node1" rsc="vip" node="node1" score="-INFINITY"/></constraints>
 </configuration>
 """
 
@@ -52,8 +46,8 @@ def text(element: Element) -> str:
 
 @pytest.fixture
 def cluster(build: Build) -> Cluster:
-    """Three nodes, four VMs, and elements that are not ours."""
-    made = build(copy.deepcopy(VMS))
+    """Three nodes, and elements that are not ours."""
+    made = build()
     for section in ElementTree.fromstring(FOREIGN):
         find(made.cib, f"configuration/{section.tag}").extend(section)
     return made
@@ -61,8 +55,8 @@ def cluster(build: Build) -> Cluster:
 
 def test_the_same_again_changes_nothing(cluster: Cluster) -> None:
     cib = cluster.cib
-    ours = pacemaker_cib.cluster_ids(cib) | vm_ids(cib)
-    wanted = cluster_elements(cluster.plan["ha"]) + fill_in(cluster.cib, vm_elements(cluster.plan["ha_vms"]))
+    ours = pacemaker_cib.cluster_ids(cib)
+    wanted = cluster_elements(cluster.plan["ha"])
     assert ours == {element.get("id") for section, element in wanted if section != "nodes"}
     assert text(pacemaker_cib.merge(cib, wanted, ours)) == text(cib)
 
@@ -78,8 +72,8 @@ def test_what_an_interrupted_destroy_has_left_is_ours(cluster: Cluster) -> None:
     cib = copy.deepcopy(cluster.cib)
     left = ElementTree.SubElement(find(cib, "configuration/crm_config"), "cluster_property_set", id="cairn-destroy")
     ElementTree.SubElement(left, "nvpair", id="cairn-destroy-1", name="maintenance-mode", value="true")
-    ours = pacemaker_cib.cluster_ids(cib) | vm_ids(cib)
-    wanted = cluster_elements(cluster.plan["ha"]) + fill_in(cluster.cib, vm_elements(cluster.plan["ha_vms"]))
+    ours = pacemaker_cib.cluster_ids(cib)
+    wanted = cluster_elements(cluster.plan["ha"])
     assert "cairn-destroy" in ours
     assert text(pacemaker_cib.merge(cib, wanted, ours)) == text(cluster.cib)
 
@@ -104,58 +98,20 @@ def test_another_spelling_changes_nothing(cluster: Cluster) -> None:
         one.attrib.clear()
         one.attrib.update(reversed(pairs))
     before = text(cib)
-    wanted = cluster_elements(cluster.plan["ha"]) + fill_in(cluster.cib, vm_elements(cluster.plan["ha_vms"]))
-    assert text(pacemaker_cib.merge(cib, wanted, pacemaker_cib.cluster_ids(cib) | vm_ids(cib))) == before
+    wanted = cluster_elements(cluster.plan["ha"])
+    assert text(pacemaker_cib.merge(cib, wanted, pacemaker_cib.cluster_ids(cib))) == before
 
 
 def test_what_is_not_ours_survives(cluster: Cluster) -> None:
-    made = pacemaker_cib.merge(cluster.cib, [], pacemaker_cib.cluster_ids(cluster.cib) | vm_ids(cluster.cib))
+    made = pacemaker_cib.merge(cluster.cib, [], pacemaker_cib.cluster_ids(cluster.cib))
     left = {section.tag: [one.get("id") for one in section] for section in find(made, "configuration")}
     assert left.pop("nodes") == ["1", "2", "3"]
     assert left == {
         "crm_config": ["cib-bootstrap-options", "x"],
         "resources": ["vip"],
-        "constraints": ["cli-ban-vm-web1-on-node1"],
+        "constraints": ["cli-ban-vip-on-node1"],
         "fencing-topology": [],
     }
-
-
-def test_each_module_removes_only_its_own(cluster: Cluster) -> None:
-    vms = vm_ids(cluster.cib)
-    assert vms & pacemaker_cib.cluster_ids(cluster.cib) == set()
-    assert vms >= {"vm-web1", "cairn-nodes-web1", "cairn-prefer-1-web1", "cairn-order-web1", "cairn-apart-web"}
-    made = pacemaker_cib.merge(cluster.cib, [], vms)
-    assert vm_ids(made) == set()
-    assert pacemaker_cib.cluster_ids(made) == pacemaker_cib.cluster_ids(cluster.cib)
-
-
-def test_a_removed_vm_takes_its_constraints_along(cluster: Cluster) -> None:
-    specs = [spec if spec["name"] != "web1" else {"name": "web1", "state": "absent"} for spec in cluster.plan["ha_vms"]]
-    made = pacemaker_cib.merge(cluster.cib, fill_in(cluster.cib, vm_elements(specs)), vm_ids(cluster.cib))
-    assert "cairn-apart-web" not in vm_ids(made)
-    assert not [one for one in vm_ids(made) if "web1" in one]
-    assert text(find(made, "configuration/resources/primitive[@id='vm-web2']")) == text(
-        find(cluster.cib, "configuration/resources/primitive[@id='vm-web2']")
-    )
-
-
-def test_a_change_is_made_in_place(cluster: Cluster) -> None:
-    specs = copy.deepcopy(cluster.plan["ha_vms"])
-    specs[0] |= {"memory": "3GiB", "power": "stopped", "nodes": None}
-    made = pacemaker_cib.merge(cluster.cib, fill_in(cluster.cib, vm_elements(specs)), vm_ids(cluster.cib))
-    order = [[one.get("id") for one in find(cib, "configuration/resources")] for cib in (cluster.cib, made)]
-    assert order[0] == order[1]
-    web1 = find(made, "configuration/resources/primitive[@id='vm-web1']")
-    own = (one for one in web1.iter("nvpair") if not one.get("id", "").startswith("cairn-shared"))
-    assert {one.get("name"): one.get("value") for one in own} == {
-        "name": "web1",
-        "target-role": "Stopped",
-        "priority": "0",
-        # With QEMU's own.
-        "memory": str(3072 + 96),
-        "vcpus": "1",
-    }
-    assert vm_ids(cluster.cib) - vm_ids(made) == {"cairn-nodes-web1"}
 
 
 def test_a_node_keeps_what_others_gave_it(cluster: Cluster) -> None:
@@ -202,15 +158,6 @@ def test_fencing(cluster: Cluster) -> None:
     assert (away.get("node"), away.get("score")) == ("node1", "-INFINITY")
 
 
-def test_slow_nodes_can_get_more_time_to_start_a_vm(cluster: Cluster) -> None:
-    def timeout(ha: dict) -> str | None:
-        (template,) = [one for _section, one in cluster_elements(ha) if one.tag == "template"]
-        return find(template, "operations/op[@name='start']").get("timeout")
-
-    assert timeout(cluster.plan["ha"]) == "120s"
-    assert timeout(cluster.plan["ha"] | {"start_timeout": 300}) == "300s"
-
-
 def test_systemd_waits_for_migrations_as_long_as_pacemaker_does(cluster: Cluster) -> None:
     ours = "configuration/crm_config/cluster_property_set[@id='cairn-properties']/nvpair[@name='shutdown-escalation']"
     minutes = int(find(cluster.cib, ours).get("value", "").removesuffix("min"))
@@ -238,44 +185,18 @@ def test_properties_without(cluster: Cluster, changes: dict[str, Any], gone: set
     assert names[0] - names[1] == gone
 
 
-def test_names_never_make_the_same_id() -> None:
-    plain: dict[str, Any] = {
-        "state": "present",
-        "memory": "1GiB",
-        "vcpus": 1,
-        "priority": 0,
-        "guest_shutdown": "restart",
-        "nodes": ["n-1", "n"],
-        "prefer": ["n", "n-1"],
-        "apart": ["a", "a-b"],
-        "apart_by": "node",
-        "together": ["a", "a-b"],
-        "affinity_strict": False,
-        "shutdown_timeout": 5,
-    }
-    names = ["a", "a-b", "a.b", "b", "1-a", "1-a-b", "stop-a", "set-a", "name-a"]
-    specs = [plain | {"name": name, "start_after": names} for name in names]
-    ids = [
-        one.get("id")
-        for _section, element in vm_elements(specs)
-        for one in element.iter()
-        if one.tag not in ("operations", "resource_ref")
-    ]
-    assert len(ids) == len(set(ids))
-
-
 def test_an_invalid_cib_is_refused() -> None:
     with pytest.raises(ResourceError, match="has no configuration"):
         pacemaker_cib.merge(Element("cib"), [], [])
 
 
 @pytest.mark.parametrize("joins", [True, False])
-def test_a_new_node_has_no_entry_before_it_joins(pacemaker: Any, monkeypatch: pytest.MonkeyPatch, joins: bool) -> None:
+def test_a_new_node_has_no_entry_before_it_joins(ha_cluster: Any, monkeypatch: pytest.MonkeyPatch, joins: bool) -> None:
     """Pacemaker would fence it, and a node that joins meanwhile would have two entries."""
     entry = '<node id="4" type="member" uname="node4"><utilization id="u4"/></node>'
     elements = cib_element.CibElements({"timeout": 1, "purge": False})
     item = {"name": "nodes/node4", "section": "nodes", "xml": entry, "state": "present"}
-    asked = 0
+    asked, pacemaker = 0, ha_cluster.pacemaker
 
     def query() -> Element:
         nonlocal asked
@@ -292,3 +213,14 @@ def test_a_new_node_has_no_entry_before_it_joins(pacemaker: Any, monkeypatch: py
             elements.apply_all([(None, item, [])])
     found = pacemaker.cib.findall("configuration/nodes/node[@uname='node4']")
     assert [len(node) for node in found] == ([1] if joins else [])
+
+
+def test_a_change_begins_again_if_somebody_has_come_in_between(ha_cluster: Any, monkeypatch: Any) -> None:
+    def patch(_before: Element, _after: Element) -> None:
+        ha_cluster.standby("node1")
+        monkeypatch.setattr(cli, "patch", ha_cluster.pacemaker.patch)
+        raise CommandFailed(("cibadmin",), "Update does not conform to the configured schema")
+
+    monkeypatch.setattr(cli, "patch", patch)
+    cli.amend(lambda cib: pacemaker_cib.merge(cib, [("resources", Element("primitive", id="vip"))], ()))
+    assert {"vip", "nodes-1-standby"} <= {one.get("id") for one in cli.query().iter()}

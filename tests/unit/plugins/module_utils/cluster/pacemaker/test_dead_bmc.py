@@ -3,11 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import nullcontext
 from xml.etree import ElementTree
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import stored
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.table import Table, difference
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.state import pacemaker
+
+from tests.unit.store import MemoryStore
 
 from .simulator import Cluster
 
@@ -28,7 +33,7 @@ def shown(*results: int, online: str = "true") -> str:
 
 @pytest.mark.parametrize("operation", ["start_0", "monitor_60000"])
 def test_it_is_not_restarted(build: Callable[..., Cluster], operation: str) -> None:
-    cluster = build({})
+    cluster = build()
     cluster.then()
     node = cli.resources(cluster.ask().findall("cluster_status")[0])[BMC]["nodes"][0]
     answer = cluster.ask("--run", f"--op-inject={BMC}_{operation}@{node}=1")
@@ -52,6 +57,9 @@ def test_its_latest_answer_counts(results: tuple[int, ...], works: bool) -> None
     ids=("coming back", "node down", "restarted after a failed probe"),
 )
 def test_a_run_waits_only_while_it_may_come_back(monkeypatch: pytest.MonkeyPatch, seen: list[str], role: str) -> None:
+    store = MemoryStore()
+    store.put(stored.TABLE, *difference(Table(), Table(active=True)))
+    monkeypatch.setattr(stored, "open_store", lambda _seconds: nullcontext(store))
     answers = {
         "cibadmin": ['<cib have-quorum="1" dc-uuid="1"/>'] * 2,
         "crm_mon": seen.copy(),

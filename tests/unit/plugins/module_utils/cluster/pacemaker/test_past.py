@@ -5,7 +5,6 @@ from __future__ import annotations
 import time
 from xml.etree import ElementTree
 
-import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.pacemaker import ha_problems
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cli
 
@@ -28,15 +27,15 @@ def problems(cluster: Cluster, show: Show) -> tuple[list[str], dict[str, str]]:
     """Return the problems that verify reports, and the failures that Pacemaker remembers."""
     shown = show(cluster)
     failures, resources = cli.latest_failures(shown), cli.resources(shown)
-    found = {"quorum": True, "nodes": cli.nodes(shown), "stale_locks": []}
+    found = {"quorum": True, "nodes": cli.nodes(shown), "stale_locks": [], "vms_known": False}
     return [
         one.text for one in ha_problems(cluster.plan["ha"], found | {"failures": failures, "resources": resources}, {})
     ], failures
 
 
-@pytest.mark.parametrize("name", ["vm-web1", "fence-storage"])
-def test_a_failure_counts_until_pacemaker_has_recovered(build: Build, show: Show, name: str) -> None:
-    cluster = build({"web1": {}})
+def test_a_failure_counts_until_pacemaker_has_recovered(build: Build, show: Show) -> None:
+    name = "fence-storage"
+    cluster = build()
     cluster.then()
     fail(cluster, name, 60)
     found, remembered = problems(cluster, show)
@@ -46,8 +45,7 @@ def test_a_failure_counts_until_pacemaker_has_recovered(build: Build, show: Show
 
 
 def test_failures_are_forgotten_after_ten_minutes(build: Build, show: Show) -> None:
-    cluster = build({"web1": {}})
+    cluster = build()
     cluster.then()
-    for name in ("vm-web1", "fence-storage"):
-        fail(cluster, name, 601)
+    fail(cluster, "fence-storage", 601)
     assert problems(cluster, show) == ([], {})

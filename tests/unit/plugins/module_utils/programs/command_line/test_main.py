@@ -16,9 +16,9 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.base import applying, resource
 from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import migration
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import migration, orders
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations import claims
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cli, moves
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cli
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.state import ceph as look_ceph
 from ansible_collections.cairn.hci.plugins.module_utils.engines.node import lock, members
 from ansible_collections.cairn.hci.plugins.module_utils.engines.store import ceph
@@ -28,10 +28,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.verbs.verb import Answer
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import programs
 
 from tests.unit.programs import ROOT
+from tests.unit.simulated_cluster import NODES
 from tests.unit.store import Cluster
 
-from ...cluster.pacemaker.conftest import NODES
+from ...cluster.ha.conftest import build, living
 
+WAIT_READY = cli.wait_ready
+FIXTURES = (build, living)
 MEMBERS = {"nodes": list(NODES), "monitors": ["node2", "node3"], "storage_vms": {"store3": "node3"}}
 
 
@@ -62,14 +65,14 @@ def cairn(living, monkeypatch, tmp_path, capsys):
     monkeypatch.setattr(nodes, "is_admin", lambda: True)
     monkeypatch.setattr(ceph, "apply", lambda _kind, _options, new: run.noout.append((new[0]["node"], new[0]["state"])))
     monkeypatch.setattr(ceph.CephConnection, "await_daemons", lambda _self, _node: None)
-    for state in living.nodes.values():
-        state["unclean"] = "false"
     return run
 
 
 def test_the_lists(cairn, living):
-    living.at |= {"b": None, "c": None}
-    living.stopped.add("b")
+    orders.want("b", running=False)
+    living.broken = {"c"}
+    living.nodes["node1"].remove("c", "crashes")
+    living.run()
     assert [line.split() for line in cairn("vm list")[1].splitlines()[1:]] == [
         ["a", "running", "node1", "2", "1", "GiB"],
         ["b", "stopped"],
@@ -77,7 +80,7 @@ def test_the_lists(cairn, living):
         ["pinned", "stopped", "node2", "2", "1", "GiB"],
     ]
     assert [one["name"] for one in json.loads(cairn("vm list --node node1 --state running --json")[1])] == ["a"]
-    living.nodes["node3"]["online"] = "false"
+    living.lose("node3")
     assert json.loads(cairn("node list --json")[1]) == [
         {"name": "node1", "state": "online", "vms": ["a"]},
         {"name": "node2", "state": "online", "vms": []},
@@ -91,9 +94,9 @@ def test_the_lists(cairn, living):
 def test_the_status_and_the_tasks_say_what_waits(cairn, living):
     cairn.store.other("first", {"a": "snapshot"}, by="alice")
     cairn.store.other("second", {"a": "migration"}, waits="the snapshot of a")
+    living.claimed = {"a": "the snapshot of a"}
     living.ask(a="node2")
-    living.mover.transfers["a"].waits = "the snapshot of a"
-    living.step()
+    living.run(5)
     status, shown, _errors = cairn("status")
     assert (status, shown.splitlines()[:3]) == (0, ["Not all VMs run; see 'cairn vm list'.", "", "VMs      3 of 4 run"])
     assert "a: migrating from node1 to node2, waits for the snapshot of a" in shown
@@ -118,7 +121,8 @@ def test_a_task_of_another_day_has_its_date():
 
 
 def test_without_a_quorum_it_shows_what_it_can_and_changes_nothing(cairn, living, monkeypatch):
-    living.cib.set("have-quorum", "0")
+    living.pacemaker.cib.set("have-quorum", "0")
+    monkeypatch.setattr(cli, "wait_ready", WAIT_READY)
     monkeypatch.setattr(migration, "QUORUM_SECONDS", 0)
     status, shown, errors = cairn("vm list")
     assert (status, "running" in shown, errors.startswith("node1 has no quorum")) == (0, True, True)
@@ -144,7 +148,7 @@ def test_a_part_that_hangs_or_fails_does_not_hold_up_the_status(cairn, monkeypat
 def test_a_migration_and_its_cancel(cairn, living):
     status, shown, errors = cairn("vm migrate a --to node2")
     assert (status, shown, errors.count("a: node1 -> node2")) == (0, "a: on node2\n", 1)
-    living.events = [living.step, lambda: living.step(2), lambda: living.end("b", "refused")]
+    living.immovable = {"b"}
     status, shown, _errors = cairn("vm migrate b --json")
     assert (status, json.loads(shown)["problems"][0]["about"]) == (1, "b")
     assert cairn("vm migrate c --to node9")[0] == 3
@@ -153,20 +157,20 @@ def test_a_migration_and_its_cancel(cairn, living):
 
 
 def test_a_drain_and_its_end(cairn, living):
-    living.events = [lambda: cairn.noout.append(json.loads(lock.FILE.read_text())["playbook"])]
+    living.meanwhile = [lambda: cairn.noout.append(json.loads(lock.FILE.read_text())["playbook"])]
     assert cairn("node drain node1")[:2] == (0, "node1: drained\n")
-    assert (set(living.at.values()), cairn.noout) == ({"node3"}, ["cairn node drain node1", ("node1", "present")])
+    assert (set(living.at.values()), cairn.noout) == (
+        {"node2", "node3"},
+        ["cairn node drain node1", ("node1", "present")],
+    )
     assert (lock.FILE.read_text(), cairn.store.claimed()) == ("", [])
-    living.step(3)
-    # Only node1 has a service here.
-    living.events = [lambda: living.at.update(living.requests)]
     assert cairn("node undrain node1")[:2] == (0, "node1: in service\n")
     assert (set(living.at.values()), cairn.noout[-1]) == ({"node1"}, ("node1", "absent"))
-    assert (moves.attributes(living.cib, "node1"), moves.pulls(living.cib, moves.DRAINED)) == ({}, [])
+    assert (living.nodes["node1"].standby, {vm.home for vm in living.table.vms.values()}) == (False, {""})
 
 
 def test_a_failed_drain_sets_no_flag(cairn, living):
-    living.events = [living.step, lambda: living.end("a", "refused")]
+    living.immovable = {"a"}
     assert (cairn("node drain node1")[0], cairn.noout) == (1, [])
 
 
@@ -184,7 +188,7 @@ def test_a_failed_drain_sets_no_flag(cairn, living):
 def test_a_drain_is_refused(cairn, living, monkeypatch, trouble, said):
     node = trouble if trouble.startswith("node") else "node1"
     monkeypatch.setattr(nodes, "is_admin", lambda: trouble != "key")
-    living.nodes["node2"]["online"] = str(trouble != "quorum").lower()
+    living.nodes["node2"].online = trouble != "quorum"
     if trouble == "claim":
         cairn.store.other("drain", {nodes.CLUSTER: "change"}, by="bob")
     with lock.held_here("site.yml", "alice") if trouble == "lock" else nullcontext():
@@ -247,7 +251,9 @@ def test_a_rollback_needs_consent(cairn, asked, monkeypatch, typed, status):
 
 
 def test_the_console_is_opened_where_the_vm_runs(cairn, living, monkeypatch):
-    started, living.at["a"] = [], "node3"
+    started = []
+    living.ask(a="node3")
+    living.run()
     monkeypatch.setattr(sys, "stdin", SimpleNamespace(isatty=lambda: True))
     monkeypatch.setattr(vms.os, "execv", lambda _path, words: started.append(words) or Answer(None, []))
     cairn("vm console a")

@@ -1,204 +1,206 @@
-"""What the service of node1 does about requests and holds."""
+"""What the services do about crashes, failed migrations and nodes that must become empty."""
 
 from __future__ import annotations
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import (
-    cib_migrations,
-    moves,
-    progress,
-    underway,
-)
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.cib import DRAINING, merge
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import orders, progress, underway
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.placer import FAILURE_SECONDS
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.rules import FIRST_REST
 from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.migration_progress import HANGING
-from ansible_collections.cairn.hci.plugins.module_utils.verbs.migrate import journal, mover
+from ansible_collections.cairn.hci.plugins.module_utils.programs.vms.machine import SHUT_DOWN
 
-from .conftest import VMS
+from tests.unit.simulated_cluster import Transfer
 
-
-def test_a_drain_goes_two_at_a_time_and_ends_in_standby(world):
-    moves.set_attribute(world.cib, "node1", DRAINING, "true")
-    world.ask(a="node2", b="node3", c="node2")
-    assert list(world.mover.transfers) == ["a", "b"]
-    for vm in VMS:
-        assert "standby" not in moves.attributes(world.cib, "node1")
-        assert not underway.look(0)["idle"]
-        world.end(vm)
-        assert cib_migrations.binding(world.cib) == {vm}
-        world.at[vm] = world.requests[vm]
-        world.step(4)
-    assert (moves.attributes(world.cib, "node1"), world.requests, world.refreshed) == ({"standby": "on"}, {}, [])
-    assert (underway.look(0)["idle"], world.problems()) == (True, [])
+from ...cluster.ha.conftest import amend, resize
 
 
-def test_a_failure_stops_the_drain_but_not_the_other_copy(world):
-    moves.set_attribute(world.cib, "node1", DRAINING, "true")
-    world.ask(a="node2", b="node3", c="node2")
-    world.end("a", "refused")
-    world.step(2)
-    assert (world.requests, moves.attributes(world.cib, "node1")) == ({"b": "node3"}, {})
-    assert not world.mover.transfers["b"].why
-    assert world.problems() == ["a did not migrate to node2: refused. It stays on node1."]
+def problems(*times):
+    watch = progress.Watch(0)
+    for now in times or (0,):
+        watch.see(underway.look(0), now)
+    return watch.problems(live=True)
 
 
-def test_a_drain_that_may_restart_does_so_after_a_second_failure(world):
-    world.settings["restart"] = True
-    moves.set_attribute(world.cib, "node1", DRAINING, "true")
-    world.ask(a="node2")
-    world.end("a", "refused")
-    world.step()
-    assert (moves.attributes(world.cib, "node1"), cib_migrations.overrides(world.cib)) == ({"standby": "on"}, {})
-    world.held["a"] = "node2"
-    world.step(2)
-    world.end("a", "refused")
-    assert (cib_migrations.overrides(world.cib)["a"]["allow-migrate"], world.problems()) == ("false", [])
+def copying(cluster, owner="vms.somebody", **targets):
+    """Begin copies that go on until they are taken out of `endless`."""
+    cluster.endless |= targets.keys()
+    cluster.ask(owner, **targets)
+    cluster.run(5)
 
 
-def test_an_earlier_failure_does_not_hold_up_a_drain_that_may_restart(world):
-    world.settings["restart"] = True
-    world.ask(a="node2")
-    world.end("a", "refused")
-    test_a_drain_that_may_restart_does_so_after_a_second_failure(world)
+def drain(cluster, run_module):
+    assert run_module("cluster_node", name="node1", availability="drained")["changed"]
+    cluster.run(5)
+
+
+# -- guests
+
+
+def test_a_guest_that_crashes_restarts_in_place_and_then_elsewhere(living):
+    for _crash in range(2):
+        living.nodes["node1"].remove("a", "crashes")
+        living.run()
+    assert living.starts == [("a", "node1"), ("a", "node2")]
+
+
+@pytest.mark.parametrize(("wish", "off"), [("stop", {"a"}), ("restart", set())])
+def test_a_guest_that_is_shut_down_from_inside(living, wish, off):
+    amend(living, "a", guest_shutdown=wish)
+    living.nodes["node1"].remove("a", SHUT_DOWN)
+    living.run()
+    assert (living.stopped(), living.view().off, problems()) == (off, {}, [])
+
+
+def test_a_vm_that_starts_nowhere_is_tried_again_later_and_keeps_no_other_from_failing_over(living):
+    living.now, living.broken = lambda: living.clock, {"new"}
+    living.add("new")
+    living.run()
+    living.lose("node1")
+    living.broken.clear()
+    living.run()
+    assert living.stopped() == {"new"}
+    living.run(3 * FAILURE_SECONDS)
+    assert living.stopped() == set()
+
+
+def test_a_silent_store_stops_nothing_and_only_delays_a_failover(living):
+    living.store.silent = set(living.nodes)
+    living.run(600)
+    assert living.stopped() == set()
+    living.lose("node1")
+    living.store.silent.clear()
+    living.stir()
+    living.run()
+    assert living.stopped() == set()
+
+
+def test_a_stopped_cluster_starts_its_vms_where_they_were(living):
+    before = living.at
+    for stopped, then in ((True, {}), (False, before)):
+        assert orders.stop_all({"stopped": stopped}, check_mode=False)["changed"]
+        living.run()
+        assert living.at == then
+
+
+# -- drains
+
+
+def test_a_drain_goes_two_at_a_time_and_ends_in_standby(living, run_module):
+    living.endless = set("abc")
+    drain(living, run_module)
+    assert (living.copies.keys(), living.nodes["node1"].standby) == (set("ab"), False)
+    living.endless.clear()
+    living.run()
+    assert (living.on("node1"), living.nodes["node1"].standby, living.starts) == (set(), True, [])
+
+
+def test_a_failure_stops_the_drain_but_not_the_other_copy(living, run_module):
+    living.endless = set("ab")
+    drain(living, run_module)
+    living.endless, living.immovable = {"b"}, {"a"}
+    living.run(5)
+    living.endless.clear()
+    living.run()
+    assert (living.on("node1"), living.view().obstacle("node1")) == (set("ac"), "")
+    assert problems() == ["a did not migrate to node2: the copy has failed. It stays on node1."]
+
+
+def test_a_drain_that_may_restart_does_so(living, run_module):
+    living.immovable, living.drain_restarts = {"a"}, True
+    drain(living, run_module)
+    living.run()
+    assert (living.on("node1"), living.stopped(), living.stops, problems()) == (set(), set(), [("a", "node1")], [])
+
+
+def test_a_node_in_standby_keeps_a_vm_that_cannot_migrate_and_tries_again_after_a_rest(living):
+    living.now, living.immovable = lambda: living.clock, {"a"}
+    living.standby("node1")
+    living.run(FIRST_REST / 2)
+    assert (living.on("node1"), len(living.view().stuck())) == ({"a"}, 1)
+    living.immovable.clear()
+    living.run(5 * FIRST_REST)
+    assert (living.on("node1"), living.starts) == (set(), [])
+
+
+def test_a_node_that_shuts_down_restarts_a_vm_that_cannot_leave(living):
+    living.immovable = {"a"}
+    living.shut_down("node1")
+    living.run()
+    assert (living.nodes["node1"].powered, living.stopped(), living.stops) == (False, set(), [("a", "node1")])
+
+
+@pytest.mark.parametrize("delay", [0, 0.2, 0.4, 0.6, 0.8])
+def test_a_node_that_has_just_asked_pacemaker_does_not_shut_down_with_guests(living, delay):
+    copying(living, a="node2")
+    living.run(delay)
+    living.nodes["node1"].machine.service.known = None
+    living.nodes["node1"].machine.wake()
+    living.shut_down("node1")
+    living.run(10)
+    assert (living.nodes["node1"].powered, living.at["a"], living.starts) == (True, "node1", [])
+
+
+def test_a_node_without_the_store_shuts_down_all_the_same(living):
+    living.store.silent = {"node1"}
+    living.shut_down("node1")
+    living.run(600)
+    assert (living.nodes["node1"].powered, living.stopped()) == (False, set())
+
+
+# -- migrations
 
 
 @pytest.mark.parametrize(
     ("event", "why"),
     [
-        (
-            lambda world: setattr(world, "cib", cib_migrations.withdrawn(world.cib, ["a"])),
-            "the migration was cancelled",
-        ),
-        (lambda world: world.nodes["node2"].update(online="false"), "node2 is offline"),
-        (lambda world: world.cib.find(".//nvpair[@id='m2']").set("value", "512"), "node2 no longer has room for it"),
-        (lambda world: world.stopped.add("a"), None),
+        (lambda _cluster: orders.want("a", running=False), None),
+        (lambda cluster: cluster.standby("node2"), "node2 is drained"),
+        (lambda cluster: resize(cluster, "node2", 0), "node2 no longer has room for it"),
+        (lambda cluster: [cluster.nodes[name].power_off() for name in ("node2", "node3")], "did not migrate"),
     ],
 )
-def test_a_copy_ends_that_is_no_longer_wanted_or_possible(world, event, why):
-    world.ask(a="node2")
-    event(world)
-    world.step(3)
-    assert (world.mover.transfers, world.requests) == ({}, {})
-    assert world.problems() == ([f"a did not migrate to node2: {why}. It stays on node1."] if why else [])
+def test_a_copy_ends_that_is_no_longer_wanted_or_possible(living, event, why):
+    copying(living, a="node2")
+    event(living)
+    living.run()
+    assert (living.copies, living.requests, living.nodes["node2"].guests) == ({}, {}, {})
+    assert why in problems()[0] if why else not problems()
 
 
-def test_a_vm_waits_until_its_target_has_made_room(world):
-    world.at["b"] = "node2"
-    world.cib.find(".//nvpair[@id='m2']").set("value", "1024")
-    world.ask(a="node2", b="node3")
-    assert (world.mover.transfers, len(world.requests)) == ({}, 2)
-    world.at["b"] = "node3"
-    world.step(2)
-    assert list(world.mover.transfers) == ["a"]
+def test_a_copy_outlives_the_service(living):
+    copying(living, a="node2")
+    living.nodes["node1"].kill_service()
+    living.endless.clear()
+    living.run(10)
+    living.nodes["node1"].start_service()
+    living.run()
+    assert (living.at["a"], living.table.vms["a"].node, living.starts) == ("node2", "node2", [])
 
 
-def test_a_held_vm_migrates_and_its_override_is_removed(world):
-    world.held["a"] = "node2"
-    world.step(2)
-    world.end("a")
-    assert cib_migrations.FOLLOW.items() <= cib_migrations.overrides(world.cib)["a"].items()
-    world.at["a"], world.held = "node2", {}
-    world.step(3)
-    assert (world.requests, cib_migrations.overrides(world.cib), world.refreshed) == ({}, {}, [("vm-a", "node1")])
-
-
-def test_a_held_vm_rests_after_a_failure_until_something_changes(world):
-    world.held["a"] = "node2"
-    world.step(2)
-    world.end("a", "refused")
-    world.held["a"] = "node2"
-    world.step(3)
-    assert (world.mover.transfers, len(world.refreshed), underway.look(0)["idle"]) == ({}, 1, True)
-    assert "refused" in underway.at_present(world.query(), world.shown())["stuck"][0]
-    moves.set_attribute(world.cib, "node3", "standby", "on")
-    world.step()
-    assert len(world.refreshed) == 2
-
-
-def test_a_node_that_shuts_down_restarts_a_vm_that_cannot_leave_and_never_forgets_it(world):
-    world.nodes["node1"]["shutdown"], world.held["a"] = "true", "node2"
-    world.step(2)
-    world.end("a", "refused")
-    world.step(3)
-    assert (cib_migrations.overrides(world.cib)["a"]["allow-migrate"], world.refreshed) == ("false", [])
-
-
-def test_pacemaker_searches_for_a_vm_that_it_does_not_follow(world):
-    world.ask(a="node2")
-    world.end("a")
-    world.step()
-    assert (cib_migrations.overrides(world.cib)["a"]["is-managed"], world.refreshed) == ("false", [])
-    world.step(2)
-    assert (cib_migrations.overrides(world.cib), world.refreshed) == ({}, [("vm-a", "node2"), ("vm-a", "node1")])
-
-
-def test_a_run_gives_up_on_a_node_without_the_service_and_knows_of_a_lost_one(world):
-    world.cib, watch = cib_migrations.requested(world.cib, {"a": "node2"}), progress.Watch(0)
-    watch.see(underway.look(0), progress.NOTICE + 1)
-    assert watch.is_over()
-    assert watch.problems(live=False)[0].startswith(
-        "node1 does not migrate its VMs; see 'systemctl status cairn-migrate'"
-    )
-    world.step()
-    watch = progress.Watch(0)
-    watch.see(underway.look(0), 5000)
-    assert watch.waited(5001) == 1
-    world.nodes["node1"]["online"] = "false"
-    watch.see(underway.look(0), 5002)
-    assert watch.problems(live=False) == ["a did not migrate to node2: node1 was lost."]
-
-
-def test_a_node_without_quorum_does_not_name_the_lost_one(world):
-    world.ask(a="node2")
-    watch = progress.Watch(0)
+def test_a_vm_whose_source_is_lost_starts_on_its_target_and_a_run_knows_of_that(living):
+    copying(living, a="node3")
+    watch, living.here = progress.Watch(0), living.nodes["node2"]
+    watch.see(underway.look(0), 0)
+    living.lose("node1")
     watch.see(underway.look(0), 1)
-    world.nodes["node1"]["online"] = "false"
-    watch.see(underway.look(0) | {"ready": False}, 2)
-    assert watch.problems(live=False) == ["a may not have migrated to node2: a node was lost meanwhile."]
+    assert (living.at["a"], watch.problems()) == ("node3", ["a did not migrate to node3: node1 was lost."])
 
 
-def test_a_run_gives_up_on_a_libvirt_that_hangs(world):
-    world.ask(a="node2")
-    world.mover.transfers["a"].state = lambda: HANGING
-    world.step()
-    watch = progress.Watch(0)
-    watch.see(underway.look(0), 1)
-    assert watch.is_over()
-    assert watch.problems(live=False)[0].startswith("a did not migrate to node2: libvirt or QEMU hangs on node1.")
+def test_a_node_without_quorum_does_not_name_the_lost_one(living):
+    copying(living, a="node3")
+    watch, state = progress.Watch(0), underway.look(0)
+    watch.see(state, 0)
+    watch.see(state | {"ready": False, "offline": list(living.nodes), "migrations": {}}, 1)
+    assert watch.problems() == ["a may not have migrated to node3: a node was lost meanwhile."]
 
 
-COPY = "<domstatus state='paused'>\n<cairn:arriving xmlns:cairn='urn:cairn:migration'/>"
+def test_a_run_gives_up_on_a_node_without_the_service(living):
+    living.nodes["node1"].kill_service()
+    living.ask(a="node2")
+    assert problems(progress.NOTICE + 1)[0].startswith("node1 does not migrate its VMs")
 
 
-@pytest.mark.parametrize(
-    ("status", "event", "ended"),
-    [
-        (COPY, lambda world: None, ["a"]),
-        (COPY, lambda world: world.at.pop("a"), ["a"]),
-        (COPY, lambda world: setattr(journal, "WAITED", 60), []),
-        (COPY + "<job async='migration in'>", lambda world: None, []),
-        ("<domstatus state='paused'>", lambda world: None, []),
-        (COPY, lambda world: world.at.update(a="node1"), []),
-        (COPY, lambda world: world.ask(a="node1"), []),
-        (COPY, lambda world: world.reports.update(node2={"moving": {"a": {}}}), []),
-    ],
-)
-def test_a_copy_is_ended_when_no_migration_needs_it(world, monkeypatch, status, event, ended):
-    found, world.at["a"] = [], "node2"
-    monkeypatch.setattr(mover, "discard_own_copy", found.append)
-    monkeypatch.setattr(journal, "WAITED", -1)
-    event(world)
-    (journal.STATUS / "a.xml").write_text(status)
-    world.step()
-    assert found == ended
-
-
-@pytest.mark.parametrize(
-    ("why", "stopped", "home"), [("", False, "node2"), ("", True, "node2"), ("no", False, "node1")]
-)
-def test_the_pin_of_a_vm_follows_its_disks(world, why, stopped, home):
-    world.cib = merge(world.cib, [("constraints", moves.pin("a", "node1"))], ())
-    world.ask(a="node2")
-    assert moves.pins(world.cib) == {"a": "node1"}
-    world.at["a"] = None if stopped else "node1"
-    world.end("a", why)
-    assert moves.pins(world.cib) == {"a": home}
+def test_a_run_gives_up_on_a_libvirt_that_hangs(living, monkeypatch):
+    monkeypatch.setattr(Transfer, "state", lambda _self: HANGING)
+    copying(living, a="node2")
+    assert "libvirt or QEMU hangs on node1" in problems()[0]

@@ -1,0 +1,7 @@
+"""The simulated clusters of cluster/ha."""
+
+from __future__ import annotations
+
+from ...cluster.ha.conftest import build, living
+
+FIXTURES = (build, living)
