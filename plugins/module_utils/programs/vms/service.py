@@ -81,8 +81,9 @@ class Service:
 
     def round(self, store: Store) -> bool:
         """Do what is due, and return whether something waits for others. Raise ResourceError if the store fails."""
-        self.supervisor.look()
         own = self.own = stored.read(store, self.own, self.node)
+        # After that, or a VM that has just migrated here would seem to have no guest.
+        self.supervisor.look()
         self.stored = self.machine.clock()
         if own.active and not (self.said and self.said[0]["active"]):
             self.machine.retire_former_agent()
