@@ -62,6 +62,8 @@ class Waiter:
         self.watch = progress.Watch(time.monotonic(), read_view().vms, scope)
         # The lines that last.
         self.lines: list[str] = []
+        # The VMs that should be off, at the end of the wait.
+        self.stopping: set[str] = set()
 
     def _each(self, lines: list[str]) -> None:
         lasting = [line for line in lines if line not in self.watch.passing]
@@ -74,6 +76,7 @@ class Waiter:
     def wait(self, seconds: float) -> list[Problem]:
         """Return what has gone wrong. Raise ResourceError if the cluster is busy for `seconds` without a copy."""
         state = underway.follow(self.watch, self.since, seconds, self._each)
+        self.stopping = {name for name, vm in state["vms"].items() if vm["target_role"] == "Stopped"}
         failed = self.watch.problems(live=True)
         about = {text: progress.vm_of_failure(key) for key, text in self.watch.failures.items()}
         found = [Problem("stuck", about=about.get(text, ""), text=text) for text in failed]
@@ -141,7 +144,9 @@ def migrate(targets: Mapping[str, str | None], seconds: int, by: str, *, check: 
     if waiter.watch.abandoned:
         cancel_own(ownership.owner_named(run))
     else:
-        problems += astray(moving, places, {one.about for one in problems})
+        # A guest that is shutting down still has its place.
+        running = {vm: at for vm, at in places.items() if vm not in waiter.stopping}
+        problems += astray(moving, running, {one.about for one in problems})
     now = {vm: None if places.get(vm, "stopped") == "stopped" else places[vm] for vm in plan}
     vms = [Place(name=vm, node=now[vm], changed=now[vm] not in (None, home)) for vm, (home, _to) in plan.items()]
     return Migrated(vms, waiter.lines, waiter.watch.about, problems)
