@@ -49,6 +49,7 @@ NODES = ("node1", "node2", "node3")
 # Whoever has seen no change looks ever more seldom, so that an hour of waiting costs a few rounds.
 BACK_OFF = 4
 LONGEST_PAUSE = 900.0
+MOST_EVENTS = 20_000
 # As in the resource vms-NODE.
 MIGRATION_THRESHOLD = 3
 # Records never change, and all nodes read the same ones.
@@ -125,14 +126,14 @@ class Store(MemoryStore):
 
     def put(self, table, records, remove=(), *, if_revision=None):
         cluster, write = self.cluster, partial(self.write_now, table, records, remove, if_revision)
-        self.answer(0 if if_revision is None else 0.1)
-        if if_revision is not None and cluster.happens(0.05):
+        self.answer(0.1 if table == stored.TABLE else 0)
+        if table == stored.TABLE and cluster.happens(0.05):
             cluster.log("has a write that times out")
             cluster.later(cluster.random.choice((0, 1, 5, 20)), write)
             raise StoreSilent("The store does not answer.")
         if not write():
             raise Outdated(table)
-        cluster.call(0 if if_revision is None else 0.05)
+        cluster.call(0.05 if table == stored.TABLE else 0)
 
     def write_now(self, table, records, remove, if_revision):
         if if_revision not in (None, self.writes[table]):
@@ -281,6 +282,7 @@ class Transfer:
         if self.copy.reaches():
             if name in target.guests:
                 target.admit(name)
+                self.cluster.call(0.3)
             else:
                 self.why = f"it was lost on {target.name} at the moment of the switch, and restarts"
         elif attempts:
@@ -576,6 +578,7 @@ class Pacemaker:
         """Find out who is a member. With a quorum, a node that was lost is fenced before it may join again."""
         cluster = self.cluster
         for node in self.nodes:
+            node.shutdown &= node.joined == node.boots
             if node.online and not (node.is_linked and node.joined == node.boots):
                 cluster.log("misses", node.name)
                 node.online, node.unclean = False, True
@@ -709,7 +712,8 @@ class SimulatedCluster:
     def run(self, seconds=60):
         end, queue = self.clock + seconds, self.queue
         while queue and queue[0][0] <= end:
-            due, _number, work, process = heapq.heappop(queue)
+            due, number, work, process = heapq.heappop(queue)
+            assert number < MOST_EVENTS, "the cluster stays busy"
             self.clock = max(self.clock, due)
             if process is None:
                 work()

@@ -87,7 +87,7 @@ def test_the_lists(cairn, living):
         {"name": "node3", "state": "lost", "vms": []},
     ]
     assert cairn("status")[1].startswith(
-        "node3 is not in the cluster; see 'systemctl status pacemaker' on it.\nc is not"
+        "node3 is not in the cluster; see 'systemctl status pacemaker' on it.\nc is off, but should run"
     )
 
 

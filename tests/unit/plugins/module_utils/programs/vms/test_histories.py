@@ -59,6 +59,7 @@ class History(SimulatedCluster):
         choose, is_tight = self.random.choice, self.kind == "tight"
         for number in range(6 if is_tight else 4):
             terms = {"memory": choose((1, 2)) * GIB, "priority": choose((0, 0, 1, 2))} if is_tight else {}
+            terms |= {"prefer": (choose(list(self.nodes)),)} if choose((0, 1)) else {}
             label = {"apart": ("twins",), "affinity_strict": is_tight} if number < 2 and choose((0, 1)) else {}
             self.add(f"vm{number}", start_after=("vm0",) if number == 3 else (), **terms, **label)
             self.wanted[f"vm{number}"] = True
@@ -255,18 +256,17 @@ UNSAFE = "runs twice|shuts down with guests"
 # A function, a safeguard in it and what is left of that, the histories that notice it, and how.
 MUTATIONS = {
     "a stop with guests": (agent.stop_at_home, "left := roster.occupants()", "left := []", "leaving", UNSAFE),
-    "a probe that misses guests": (agent.monitor_at_home, " or roster.occupants()", "", "harmless", UNSAFE),
-    "no term after a probe": (agent.monitor_at_home, "not has_term and", "False and", "leaving", "."),
-    "a plain write": (stored.amend, "before.revision)", "store.revision(TABLE))", "anything", "."),
+    "no term after a probe": (agent.monitor_at_home, "not has_term and", "False and", "leaving", "the table is wrong|no VMs"),
+    "a plain write": (stored.amend, ", if_revision=before.revision", "", "migrations", "."),
     "a lost source's copy": (rules.lost_source, "copy if table.node(copy).up else ", "", "migrations", "runs twice"),
     "no record of the copy": (Mover.steer, " and table.vms[name].copy == one.record.to", "", "migrations", "twice"),
-    "a guest that moves": (supervisor.Supervisor.steps, " or not (name in", " or True or (name in", "harmless", "."),
+    "a guest that moves": (supervisor.Supervisor.steps, " or not (name in", " or True or (name in", "harmless", "runs twice"),
     "no adoption": (supervisor.next_step, "else Step.ADOPT", "else Step.STOP", "harmless", "without need"),
-    "no keeper": (Keeper.notice, "own.active and", "False and", "tight", "off beside free room"),
+    "no keeper": (Keeper.notice, "own.active and", "False and", "tight", "off beside free room|stays busy"),
     "failures stay": (Chores.clear_failures, "self.machine.failed_resources()", "()", "anything", "takes no VMs"),
     "copies stay": (Chores.deal_with, "machine.discard_copy(name)", "pass", "migrations", "a copy is left"),
     "endless reports": (Service.report, "if before is None or", "if True or", "harmless", "an idle cluster writes"),
-    "no room is counted": (settling.Placer.best, "if fits(needed, rooms[node])", "", "tight", "."),
+    "no room is counted": (settling.Placer.best, "if fits(needed, rooms[node])", "", "tight", "overfull|stays busy|idle"),
 }
 
 

@@ -167,6 +167,23 @@ def test_a_copy_ends_that_is_no_longer_wanted_or_possible(living, event, why):
     assert why in problems()[0] if why else not problems()
 
 
+def test_a_node_keeps_a_vm_that_has_arrived_during_a_slow_read_until_it_is_off(living, monkeypatch):
+    revision, target = living.store.revision, living.nodes["node2"]
+
+    def slowly(table):
+        if living.here is target and "a" in living.on("node1"):
+            living.ask(a="node2")
+            living.run(10)
+            orders.want("a", running=False)
+        return revision(table)
+
+    monkeypatch.setattr(living.store, "revision", slowly)
+    target.machine.wake()
+    while living.table.vms["a"].node:
+        living.run(0.1)
+    assert (living.stops, living.stopped()) == ([("a", "node2")], {"a"})
+
+
 def test_a_copy_outlives_the_service(living):
     copying(living, a="node2")
     living.nodes["node1"].kill_service()
