@@ -226,8 +226,11 @@ def create(connection: libvirt.virConnect, name: str, xml: str, cpu: str) -> Non
         connection.createXML(xml)
 
 
-def start(name: str, until: float) -> None:
-    """Start the guest from the registry. libvirt may be restarting until a time."""
+def start(name: str, until: float, latest: float = math.inf) -> None:
+    """Start the guest from the registry. libvirt may be restarting until a time.
+
+    After the `latest` time, the start counts as failed, and another node may have the VM.
+    """
     check_second_cluster(name)
     if etcd.in_use():
         xml, cpu = permitted(records_in_etcd, name)
@@ -237,6 +240,8 @@ def start(name: str, until: float) -> None:
             take_disks(ceph, name, ceph_disks.written_images(xml))
     with closing(connect(until)) as connection:
         if guest(connection, name) is None:
+            if time.monotonic() > latest:
+                raise Failure("its start has timed out")
             create(connection, name, xml, cpu)
     # What is left of a migration whose node was lost would keep the guest from its networks here.
     if OVN.exists():

@@ -144,12 +144,13 @@ class Machine:
 
     def start(self, name: str, entry: Entry) -> str:
         """Start a guest. Return why that has failed, if it has."""
+        until = time.monotonic() + self.start_seconds()
         (power.SHUT / name).unlink(missing_ok=True)
         try:
             if entry.tpm:
                 # Without it, the guest could not open its disks.
                 tpm.fetch(name, tpm.FOLDERS / entry.tpm)
-            vm.start(name, time.monotonic() + self.start_seconds())
+            vm.start(name, until, latest=until)
         except (vm.Failure, tpm.Failure, libvirt.libvirtError, OSError) as error:
             say(f"{name}: {error}", problem=True)
             return vm.exit_reason(str(error))
