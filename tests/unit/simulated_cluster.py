@@ -857,9 +857,8 @@ def install(monkeypatch, current):
             if (node := current().nodes.get(name)) and node.machine:
                 node.machine.wake()
 
-    def pulse_age():
-        cluster = current()
-        return 0 if cluster.here.machine else cluster.clock - cluster.here.dead_since
+    def of_pacemaker(name, *arguments):
+        return getattr(current().pacemaker, name)(*arguments)
 
     def write(path, text):
         current().here.files[path] = text
@@ -875,11 +874,11 @@ def install(monkeypatch, current):
         table: {"_record_of": RECORD_OF},
         members: {"members_of": lambda _cib, _shown: current().pacemaker.members()},
         cli: {
-            "monitor": lambda: current().pacemaker.shown(),
+            "monitor": partial(of_pacemaker, "shown"),
             "configuration": lambda: copy.deepcopy(current().pacemaker.cib),
             "sections": lambda *_names: None,
             "query": lambda *_options: copy.deepcopy(current().pacemaker.cib),
-            "patch": lambda before, after: current().pacemaker.patch(before, after),
+            "patch": partial(of_pacemaker, "patch"),
             "is_idle": lambda _shown: current().pacemaker.loop.seen == current().changes,
             "wait_ready": lambda _seconds: None,
         },
@@ -889,7 +888,7 @@ def install(monkeypatch, current):
             "entries": lambda: current().here.entries,
             "guests": lambda: current().here.guests,
             "revoke_permit": lambda: current().here.files.pop(roster.PERMIT, None),
-            "pulse_age": pulse_age,
+            "pulse_age": lambda: 0 if current().here.machine else current().clock - current().here.dead_since,
         },
         agent: {
             "is_probe": lambda: current().pacemaker.is_probing,

@@ -22,10 +22,11 @@ def build(monkeypatch, tmp_path):
     that lack features of all CPUs, `domains` the running domains without high availability, and `told` the progress.
     """
 
-    def built(vms, at=None, nodes=3, room=64, racks=None, survive="node"):
+    def built(vms, at=None, nodes=3, room=64, **domains):
+        racks, survive = domains.get("racks", {}), domains.get("survive")
         cluster = started(monkeypatch, tmp_path, [f"node{number + 1}" for number in range(nodes)], room * GIB)
         for name, node in cluster.nodes.items():
-            node.size = replace(node.size, domain=(racks or {}).get(name, name), fails_with_domain=survive == "domain")
+            node.size = replace(node.size, domain=racks.get(name, name), fails_with_domain=survive == "domain")
         for name, fields in vms.items():
             own = {key: tuple(value) if isinstance(value, list) else value for key, value in fields.items()}
             cluster.add(name, (at or {}).get(name, ""), memory=own.pop("gib", 1) * GIB, **own)

@@ -9,10 +9,11 @@ from typing import Any
 import pytest
 from ansible_collections.cairn.hci.plugins.filter.status import balance_table
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import balance
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.table import Failure
 from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt import load
 from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.connection import connect
 
-from .conftest import ROOMS, resize
+from .conftest import ROOMS, amend, resize
 from .test_placer import loss
 
 Plan = Callable[..., dict[str, Any]]
@@ -145,15 +146,19 @@ def test_missing_room_for_a_failover_is_reported(build: Any, plan: Plan) -> None
 @pytest.mark.parametrize(("survive", "used"), [("node", True), ("domain", False)])
 def test_the_room_for_a_lost_domain_is_kept(build: Any, plan: Plan, survive: str, used: bool) -> None:
     small = {name: {"gib": 2, "nodes": ["node3", "node4"]} for name in "ab"}
-    vms = small | {"large": {"gib": 8, "nodes": ["node1", "node2", "node4"]}}
-    cluster = build(vms, {"a": "node3", "b": "node3", "large": "node1"}, 4, 16, ROOMS, survive)
+    vms = small | {"large": {"gib": 8}}
+    cluster = build(vms, {"a": "node3", "b": "node3", "large": "node1"}, 4, 16, racks=ROOMS, survive=survive)
     resize(cluster, "node4", 9)
+    # The planner doesn't know that, so the placer has to object.
+    amend(cluster, "large", failures=(Failure("node3", cluster.now()),) * 2)
     assert ("node4" in targets(plan(cluster))) == used
 
 
 def test_vms_that_a_lost_domain_would_strand_are_reported(build: Any, plan: Plan) -> None:
     at = {"a": "node1", "b": "node2", "c": "node3"}
-    cluster = build({name: {"apart": ["x"], "affinity_strict": True} for name in at}, at, 4, 64, ROOMS, "domain")
+    cluster = build(
+        {name: {"apart": ["x"], "affinity_strict": True} for name in at}, at, 4, 64, racks=ROOMS, survive="domain"
+    )
     assert balance_table(plan(cluster))[-2].startswith("If all of east fails, no other node can take ")
 
 

@@ -29,19 +29,24 @@ class Interrupted(Exception):
     """The run has ended."""
 
 
+def former_cluster(folder):
+    """Return the scheduler's file, in which the VMs run."""
+    found = simulated(folder)
+    found.cib = merge(found.cib, [(part.tag, one) for part in FORMER for one in part], ())
+    found.place({f"vm-{name}": node for name, node in AT.items()})
+    for entry in found.cib.iterfind(".//lrm_resource[@template]"):
+        entry.attrib = {"id": entry.get("id"), "class": "ocf", "provider": "cairn", "type": "vm"}
+    ET.ElementTree(found.cib).write(found.file)
+    return found
+
+
 @pytest.fixture
 def old(monkeypatch, tmp_path):
     """The nodes have the new services, and Pacemaker has the VMs. The run ends after so many `changes_left`."""
     real = {name: getattr(cli, name) for name in ("query", "configuration", "monitor", "patch")}
-    cluster, scheduler = started(monkeypatch, tmp_path, NODES, 16 * GIB, active=False), simulated(tmp_path)
-    scheduler.cib = merge(scheduler.cib, [(part.tag, one) for part in FORMER for one in part], ())
+    cluster, scheduler = started(monkeypatch, tmp_path, NODES, 16 * GIB, active=False), former_cluster(tmp_path)
     for name, node in AT.items():
         cluster.nodes[node].create(name)
-    agent = {"class": "ocf", "provider": "cairn", "type": "vm"}
-    scheduler.place({f"vm-{name}": node for name, node in AT.items()})
-    for entry in scheduler.cib.iterfind(".//lrm_resource[@template]"):
-        entry.attrib = {"id": entry.get("id"), **agent}
-    ET.ElementTree(scheduler.cib).write(scheduler.file)
     cluster.run()
     cluster.changes_left, amend = -1, stored.amend
 

@@ -175,6 +175,14 @@ def test_a_stopped_vm_stays_stopped_and_blocks_nobody(build: Any) -> None:
     assert build(vms).stopped() == {"vm001"}
 
 
+def test_a_loss_that_costs_the_quorum_restarts_nothing(build: Any) -> None:
+    cluster = build({"a": {}}, {"a": "node1"})
+    cluster.lose("node3")
+    assert loss(cluster, "node1") == {"a": ""}
+    cluster.lose("node1")
+    assert cluster.stopped() == {"a"}
+
+
 def test_a_less_important_vm_migrates_to_make_room_if_it_can(build: Any) -> None:
     vms = {"db1": {"gib": 4, "priority": 1}, "a": {}, "b": {}}
     cluster = build(vms, {"db1": "node1", "a": "node2", "b": "node3"}, room=4)
@@ -210,8 +218,10 @@ def test_whose_turn_it_is(build: Any, requests: dict[str, str], room: int, begin
 def test_a_loss_does_what_was_predicted(build: Any, seed: int) -> None:
     dice, vms = random.Random(seed), many(9)
     for own in vms.values():
-        own |= {"gib": dice.choice((1, 1, 2, 3)), "priority": dice.choice((0, 0, 1, 2))}
-        own |= dice.choice(({}, {}, {"apart": ["x"]}, {"together": ["y"]}, {"prefer": ["node2"]}, {"pin": "node3"}))
+        own.update({"gib": dice.choice((1, 1, 2, 3)), "priority": dice.choice((0, 0, 1, 2))})
+        own.update(
+            dice.choice(({}, {}, {"apart": ["x"]}, {"together": ["y"]}, {"prefer": ["node2"]}, {"pin": "node3"}))
+        )
     cluster = build(vms, nodes=4, room=5)
     table, before, predicted = cluster.table, cluster.at, loss(cluster, "node1")
     assert parse(difference(Table(), table)[0], table.revision) == table

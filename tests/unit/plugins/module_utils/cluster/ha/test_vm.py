@@ -567,3 +567,11 @@ def test_nothing_changes_before_the_changeover(site: Site, vm: Run) -> None:
     site.cluster.change(lambda table: setattr(table, "active", False))
     assert "run site.yml first" in vm(**WEB, power="running")["msg"]
     assert site.running() == {}
+
+
+def test_a_start_that_has_timed_out_creates_no_guest(site: Site, vm: Run, monkeypatch: pytest.MonkeyPatch) -> None:
+    vm(**WEB)
+    monkeypatch.setattr(agent, "connect", lambda _until: site.connections["node2"])
+    with pytest.raises(agent.Failure, match="its start has timed out"):
+        agent.start("web1", 0, latest=0)
+    assert site.running() == {}

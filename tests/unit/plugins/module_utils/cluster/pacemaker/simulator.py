@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import bz2
 import hashlib
 import itertools
 import shutil
@@ -180,10 +179,6 @@ class Cluster:
         attributes = Element("instance_attributes", id=f"nodes-{node}")
         SubElement(attributes, "nvpair", id=f"nodes-{node}-standby", name="standby", value="on" if on else "off")
         entry[:] = [one for one in entry if one.get("id") != f"nodes-{node}"] + [attributes]
-
-    def size(self) -> int:
-        """Return the size of the CIB in a message, which Pacemaker compresses like this (lib/common/strings.c)."""
-        return len(bz2.compress(ElementTree.tostring(self.cib), compresslevel=4))
 
     def valid(self) -> str:
         """Return the complaints of crm_verify; empty if the CIB is valid."""

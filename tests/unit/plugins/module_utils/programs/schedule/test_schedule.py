@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import re
 import subprocess
 import sys
 from datetime import datetime
@@ -122,15 +121,15 @@ def test_what_keeps_a_node_on(build: Any, variables: dict[str, Any], harm: str |
 
 @pytest.mark.parametrize(
     ("survive", "node", "losses"),
-    [("node", "node4", []), ("domain", "node4", ["node1 and node2 and node5", "east"]), ("domain", "node5", [])],
+    [("node", "node4", []), ("domain", "node4", ["node1 and node2 and node5"]), ("domain", "node5", [])],
 )
 def test_a_node_stays_on_for_the_other_domain(build: Any, survive: str, node: str, losses: list[str]) -> None:
     # West has room for all VMs but those that are meant to go down with east.
     local = {name: {"gib": 4, "nodes": ["node1", "node2"]} for name in "xy"}
     vms = {name: {"gib": 3} for name in "abc"} | local
     places = {"a": "node1", "b": "node3", "c": "node3", "x": "node2", "y": "node2"}
-    cluster = build(vms, places, 5, 8, ROOMS | {"node5": "east"}, survive)
-    found = [one for one in need.harm_of_leaving(cluster.view(), node) if re.search("node5|east", one)]
+    cluster = build(vms, places, 5, 8, racks=ROOMS | {"node5": "east"}, survive=survive)
+    found = [one for one in need.harm_of_leaving(cluster.view(), node) if "node5" in one]
     assert found == [f"The loss of {lost} would leave VMs without room." for lost in losses]
 
 

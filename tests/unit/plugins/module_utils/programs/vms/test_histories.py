@@ -148,7 +148,7 @@ class History(SimulatedCluster):
         self.excused |= set() if running else {name}
         # Orders may overlap, and a write that has timed out may arrive.
         self.wanted[name] = None
-        if self.ask(node, partial(orders.want, name, running=running)) and name not in self.excused:
+        if self.command(node, partial(orders.want, name, running=running)) and name not in self.excused:
             self.wanted[name] = running
 
     def fault_migrate(self, node):
@@ -175,7 +175,7 @@ class History(SimulatedCluster):
 
         self.order(node, change)
 
-    def ask(self, node, work):
+    def command(self, node, work):
         """Run a command on a node, and return whether it has succeeded."""
         done = []
         if node.is_linked:
@@ -187,7 +187,7 @@ class History(SimulatedCluster):
         if node is None:
             self.change(change)
         else:
-            self.ask(node, partial(stored.order, change))
+            self.command(node, partial(stored.order, change))
 
     # -- promises
 
@@ -252,21 +252,52 @@ def mutate(monkeypatch, function, old, new):
     monkeypatch.setattr(function, "__code__", code)
 
 
+WRONG = "runs twice|without need|the table is wrong|stays busy"
 UNSAFE = "runs twice|shuts down with guests"
 # A function, a safeguard in it and what is left of that, the histories that notice it, and how.
 MUTATIONS = {
     "a stop with guests": (agent.stop_at_home, "left := roster.occupants()", "left := []", "leaving", UNSAFE),
-    "no term after a probe": (agent.monitor_at_home, "not has_term and", "False and", "leaving", "the table is wrong|no VMs"),
-    "a plain write": (stored.amend, ", if_revision=before.revision", "", "migrations", "."),
+    "no term after a probe": (
+        agent.monitor_at_home,
+        "not has_term and",
+        "False and",
+        "leaving",
+        "the table is wrong|no VMs",
+    ),
+    "a plain write": (stored.amend, ", if_revision=before.revision", "", "migrations", WRONG),
     "a lost source's copy": (rules.lost_source, "copy if table.node(copy).up else ", "", "migrations", "runs twice"),
-    "no record of the copy": (Mover.steer, " and table.vms[name].copy == one.record.to", "", "migrations", "twice"),
-    "a guest that moves": (supervisor.Supervisor.steps, " or not (name in", " or True or (name in", "harmless", "runs twice"),
+    "no record of the copy": (Mover.steer, " and table.vms[name].copy == one.record.to", "", "migrations", WRONG),
+    "a guest that moves": (
+        supervisor.Supervisor.steps,
+        " or not (name in",
+        " or True or (name in",
+        "harmless",
+        "runs twice",
+    ),
     "no adoption": (supervisor.next_step, "else Step.ADOPT", "else Step.STOP", "harmless", "without need"),
     "no keeper": (Keeper.notice, "own.active and", "False and", "tight", "off beside free room|stays busy"),
-    "failures stay": (Chores.clear_failures, "self.machine.failed_resources()", "()", "anything", "takes no VMs"),
+    "failures stay": (
+        Chores.clear_failures,
+        "self.machine.failed_resources()",
+        "()",
+        "anything",
+        f"takes no VMs|{WRONG}",
+    ),
     "copies stay": (Chores.deal_with, "machine.discard_copy(name)", "pass", "migrations", "a copy is left"),
-    "endless reports": (Service.report, "if before is None or", "if True or", "harmless", "an idle cluster writes"),
-    "no room is counted": (settling.Placer.best, "if fits(needed, rooms[node])", "", "tight", "overfull|stays busy|idle"),
+    "endless reports": (
+        Service.report,
+        "if before is None or",
+        "if before is None or now > before[2] + 500 or",
+        "harmless",
+        "an idle cluster writes",
+    ),
+    "no room is counted": (
+        settling.Placer.best,
+        "if fits(needed, rooms[node])",
+        "",
+        "tight",
+        "overfull|stays busy|idle",
+    ),
 }
 
 
