@@ -49,6 +49,7 @@ NODES = ("node1", "node2", "node3")
 # Whoever has seen no change looks ever more seldom, so that an hour of waiting costs a few rounds.
 BACK_OFF = 4
 LONGEST_PAUSE = 900.0
+MOST_EVENTS = 20_000
 # As in the resource vms-NODE.
 MIGRATION_THRESHOLD = 3
 # Records never change, and all nodes read the same ones.
@@ -125,14 +126,14 @@ class Store(MemoryStore):
 
     def put(self, table, records, remove=(), *, if_revision=None):
         cluster, write = self.cluster, partial(self.write_now, table, records, remove, if_revision)
-        self.answer(0 if if_revision is None else 0.1)
-        if if_revision is not None and cluster.happens(0.05):
+        self.answer(0.1 if table == stored.TABLE else 0)
+        if table == stored.TABLE and cluster.happens(0.05):
             cluster.log("has a write that times out")
             cluster.later(cluster.random.choice((0, 1, 5, 20)), write)
             raise StoreSilent("The store does not answer.")
         if not write():
             raise Outdated(table)
-        cluster.call(0 if if_revision is None else 0.05)
+        cluster.call(0.05 if table == stored.TABLE else 0)
 
     def write_now(self, table, records, remove, if_revision):
         if if_revision not in (None, self.writes[table]):
@@ -281,6 +282,7 @@ class Transfer:
         if self.copy.reaches():
             if name in target.guests:
                 target.admit(name)
+                self.cluster.call(0.3)
             else:
                 self.why = f"it was lost on {target.name} at the moment of the switch, and restarts"
         elif attempts:
@@ -576,6 +578,7 @@ class Pacemaker:
         """Find out who is a member. With a quorum, a node that was lost is fenced before it may join again."""
         cluster = self.cluster
         for node in self.nodes:
+            node.shutdown &= node.joined == node.boots
             if node.online and not (node.is_linked and node.joined == node.boots):
                 cluster.log("misses", node.name)
                 node.online, node.unclean = False, True
@@ -709,7 +712,8 @@ class SimulatedCluster:
     def run(self, seconds=60):
         end, queue = self.clock + seconds, self.queue
         while queue and queue[0][0] <= end:
-            due, _number, work, process = heapq.heappop(queue)
+            due, number, work, process = heapq.heappop(queue)
+            assert number < MOST_EVENTS, "the cluster stays busy"
             self.clock = max(self.clock, due)
             if process is None:
                 work()
@@ -853,9 +857,8 @@ def install(monkeypatch, current):
             if (node := current().nodes.get(name)) and node.machine:
                 node.machine.wake()
 
-    def pulse_age():
-        cluster = current()
-        return 0 if cluster.here.machine else cluster.clock - cluster.here.dead_since
+    def of_pacemaker(name, *arguments):
+        return getattr(current().pacemaker, name)(*arguments)
 
     def write(path, text):
         current().here.files[path] = text
@@ -871,11 +874,11 @@ def install(monkeypatch, current):
         table: {"_record_of": RECORD_OF},
         members: {"members_of": lambda _cib, _shown: current().pacemaker.members()},
         cli: {
-            "monitor": lambda: current().pacemaker.shown(),
+            "monitor": partial(of_pacemaker, "shown"),
             "configuration": lambda: copy.deepcopy(current().pacemaker.cib),
             "sections": lambda *_names: None,
             "query": lambda *_options: copy.deepcopy(current().pacemaker.cib),
-            "patch": lambda before, after: current().pacemaker.patch(before, after),
+            "patch": partial(of_pacemaker, "patch"),
             "is_idle": lambda _shown: current().pacemaker.loop.seen == current().changes,
             "wait_ready": lambda _seconds: None,
         },
@@ -885,7 +888,7 @@ def install(monkeypatch, current):
             "entries": lambda: current().here.entries,
             "guests": lambda: current().here.guests,
             "revoke_permit": lambda: current().here.files.pop(roster.PERMIT, None),
-            "pulse_age": pulse_age,
+            "pulse_age": lambda: 0 if current().here.machine else current().clock - current().here.dead_since,
         },
         agent: {
             "is_probe": lambda: current().pacemaker.is_probing,
