@@ -60,8 +60,7 @@ def test_a_cluster_without_pacemaker_has_keys_too(
 
 
 @pytest.mark.parametrize("busy", [False, True])
-def test_a_migration_keeps_its_constraint_until_it_is_done(play: Play, tmp_path: Path, busy: bool) -> None:
-    """Without it, Pacemaker would stop the VM and start it again."""
+def test_the_vms_of_the_next_node_only_move_after_those_of_the_first(play: Play, tmp_path: Path, busy: bool) -> None:
     for name in ("rotate", "steps"):
         (tmp_path / name).symlink_to(ROOT / "playbooks" / name)
     renew = next(one for one in PLAYS if one["name"] == "Renew the keys on all nodes")
@@ -72,13 +71,12 @@ def test_a_migration_keeps_its_constraint_until_it_is_done(play: Play, tmp_path:
     plan = {"ha": HA, "ha_vms": [{"name": vm} for vm in vms.values()], "monitors": [{"name": "node1"}]} | CEPH
     done = play([renew | {"tasks": move}], {"nodes": {"hosts": hosts, "vars": {"cairn_plan": plan}}}, {"busy": busy})
     asked = [one for call in done.calls if call[0] == "migration" for one in call[2]["migrations"]]
-    whole = [{"name": vm} | state for vm in vms.values() for state in ({}, {"state": "absent"})]
+    whole = [{"name": vm} for vm in vms.values()]
     assert (asked, done.status != 0) == (whole[:1] if busy else whole, busy), done.text
     assert {call[1] for call in done.calls} == {"node2"}, "a full member speaks for the cluster"
 
 
-def test_a_second_run_clears_the_constraints_of_vms_that_have_arrived(play: Play, tmp_path: Path) -> None:
-    """They have the new key and don't move again, so they would stay tied to their nodes."""
+def test_a_second_run_waits_for_migrations_and_cancels_none(play: Play, tmp_path: Path) -> None:
     for name in ("rotate", "steps"):
         (tmp_path / name).symlink_to(ROOT / "playbooks" / name)
     find = next(one for one in PLAYS if one["name"] == "Find the VMs that use an old key")
@@ -86,5 +84,5 @@ def test_a_second_run_clears_the_constraints_of_vms_that_have_arrived(play: Play
     nodes = {"hosts": {"node1": None, "node2": None}, "vars": {"cairn_plan": plan}}
     look = {"hosts": "nodes", "gather_facts": False, "tasks": [{"cairn.hci.node_info": None}]}
     done = play([look, find], {"nodes": nodes}, {"vms": {"web1": {}}})
-    asked = [(call[1], call[2]["migrations"]) for call in done.calls if call[0] == "migration"]
-    assert asked == [("node2", [{"name": "web1", "state": "absent"}])], done.text
+    asked = [(*call[:2], bool(call[2].get("timeout"))) for call in done.calls if call[0] in ("migration", "settle")]
+    assert asked == [("settle", "node2", False), ("settle", "node2", True)], done.text
