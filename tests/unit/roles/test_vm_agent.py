@@ -217,7 +217,7 @@ def calls(monkeypatch):
     found = []
 
     def noted(what):
-        def call(*_given):
+        def call(*_given, **_more):
             found.append(what)
             if what in ("end", "stop"):
                 (processes.STATUS / "web1.xml").unlink(missing_ok=True)
