@@ -9,11 +9,10 @@ from typing import Any
 import pytest
 from ansible_collections.cairn.hci.plugins.filter.status import balance_table
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import balance
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.table import Failure
 from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt import load
 from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.connection import connect
 
-from .conftest import ROOMS, amend, resize
+from .conftest import ROOMS, resize
 from .test_placer import loss
 
 Plan = Callable[..., dict[str, Any]]
@@ -149,8 +148,8 @@ def test_the_room_for_a_lost_domain_is_kept(build: Any, plan: Plan, survive: str
     vms = small | {"large": {"gib": 8}}
     cluster = build(vms, {"a": "node3", "b": "node3", "large": "node1"}, 4, 16, racks=ROOMS, survive=survive)
     resize(cluster, "node4", 9)
-    # The planner doesn't know that, so the placer has to object.
-    amend(cluster, "large", failures=(Failure("node3", cluster.now()),) * 2)
+    # The planner doesn't know that the self-test keeps a node, so the placer has to object.
+    cluster.change(lambda table: table.set_node("node3", only=("a", "b"), until=cluster.now() + 3600))
     assert ("node4" in targets(plan(cluster))) == used
 
 

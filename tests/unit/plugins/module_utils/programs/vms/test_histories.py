@@ -283,7 +283,6 @@ MUTATIONS = {
         "anything",
         f"takes no VMs|{WRONG}",
     ),
-    "copies stay": (Chores.deal_with, "machine.discard_copy(name)", "pass", "migrations", "a copy is left"),
     "endless reports": (
         Service.report,
         "if before is None or",
@@ -299,9 +298,13 @@ MUTATIONS = {
         "overfull|stays busy|idle",
     ),
 }
+# With these, the cluster never comes to rest.
+SLOW = ("a plain write", "no room is counted")
 
 
-@pytest.mark.parametrize("name", MUTATIONS)
+@pytest.mark.parametrize(
+    "name", [pytest.param(one, marks=[pytest.mark.slow] if one in SLOW else []) for one in MUTATIONS]
+)
 def test_the_histories_find_a_mistake(monkeypatch, name):
     *change, kind, finding = MUTATIONS[name]
     mutate(monkeypatch, *change)

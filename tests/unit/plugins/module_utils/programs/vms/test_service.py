@@ -194,6 +194,28 @@ def test_a_copy_outlives_the_service(living):
     assert (living.at["a"], living.table.vms["a"].node, living.starts) == ("node2", "node2", [])
 
 
+def test_a_migration_that_a_killed_service_has_not_forgotten_is_not_handed_over_again(living):
+    source = living.nodes["node1"]
+    copying(living, a="node2")
+    record = source.copies["a"]
+    living.endless.clear()
+    living.run()
+    source.kill_service()
+    source.copies["a"] = record
+    living.ask(a="node1")
+    living.run(10)
+    source.start_service()
+    living.run()
+    assert (living.at["a"], living.table.vms["a"].node, living.starts, source.copies) == ("node1", "node1", [], {})
+
+
+def test_a_copy_is_ended_when_no_migration_needs_it(living):
+    living.nodes["node2"].create("a", is_copy=True)
+    living.stir()
+    living.run(600)
+    assert (living.nodes["node2"].guests, living.at["a"]) == ({}, "node1")
+
+
 def test_a_vm_whose_source_is_lost_starts_on_its_target_and_a_run_knows_of_that(living):
     copying(living, a="node3")
     watch, living.here = progress.Watch(0), living.nodes["node2"]

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+from threading import Event
 from types import SimpleNamespace
 from xml.etree.ElementTree import canonicalize
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.base.command import wait
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt import arrival, release
-from ansible_collections.cairn.hci.plugins.module_utils.verbs.migrate import journal, service, transfer
+from ansible_collections.cairn.hci.plugins.module_utils.programs.vms import chores
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.migrate import journal, transfer
 
 from tests.unit.store import Cluster
 
@@ -143,13 +146,13 @@ def test_a_copy_has_one_mark_and_keeps_other_metadata(metadata):
 @pytest.mark.parametrize(("age", "state"), [(0, libvirt.VIR_DOMAIN_PAUSED), (100, libvirt.VIR_DOMAIN_RUNNING)])
 def test_the_service_releases_a_guest_whose_snapshot_died_with_its_node(nodes, monkeypatch, age, state):
     monkeypatch.setattr(
-        service, "connect", lambda _uri: SimpleNamespace(lookupByName=lambda _name: nodes.guest, close=int)
+        chores, "connect", lambda _uri: SimpleNamespace(lookupByName=lambda _name: nodes.guest, close=int)
     )
     release.write_note(nodes.guest, release.RESUME, "a unit of another node")
     nodes.guest.suspend()
     nodes.status.write_text(nodes.guest.XMLDesc())
     monkeypatch.setattr(release, "LIMIT", 60 - age)
-    service.release_guests()
+    chores.release_guests()
     assert nodes.guest.state()[0] == state
 
 
@@ -195,3 +198,19 @@ def test_a_disk_that_has_left_ceph_leaves_the_cache_of_its_node_behind(nodes, so
     assert canonicalize(found) == canonicalize(text.format(after))
     found = one._options(text.format(before).replace("type='a'", "type='block' device='disk'"), 0)[1]
     assert ("detect_zeroes" in found[libvirt.VIR_MIGRATE_PARAM_DEST_XML]) == source.startswith("dev=")
+
+
+@pytest.mark.usefixtures("nodes")
+@pytest.mark.parametrize("has_turn", [False, True])
+def test_a_claimed_guest_is_only_copied_when_it_has_its_turn(monkeypatch, has_turn):
+    def plan(_self, _domain):
+        raise ResourceError("the copy begins")
+
+    Cluster(monkeypatch)
+    monkeypatch.setattr(transfer.Transfer, "_plan", plan)
+    one = transfer.Transfer(journal.Record("web1", "node2"), SETTINGS, (ready := Event()).set)
+    transfer.in_background(one.run)
+    assert (ready.wait(60), one.state()) == (True, "waiting")
+    one.turn.set() if has_turn else one.cancel("cancelled")
+    assert one.done.wait(60)
+    assert (one.why, journal.records()) == ("the copy begins" if has_turn else "cancelled", [])
