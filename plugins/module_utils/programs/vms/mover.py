@@ -144,6 +144,9 @@ class Mover:
         if one.record.stage != SWITCHED:
             if vm.copy or vm.to == to:
                 self.fail(table, name, one.why)
+        elif vm.copy != to:
+            # An earlier process has handed the VM over and was killed, and the VM has come back since.
+            return
         # If the target has just gone down, its guest must be ended first.
         elif table.node(to).up or table.node(to) == judged.get(to, table.node(to)):
             rules.hand_over(table, name, to)
