@@ -24,7 +24,8 @@ START_SECONDS = 60
 OF_NODE = "virsh --quiet list --all; ip -oneline link show type bridge | cut -d: -f2"
 OF_CLUSTER = (
     "set -e; rbd ls vms; rbd trash ls vms; ceph osd pool ls; ceph osd dump | grep ^flags; "
-    "ceph auth ls 2>/dev/null | grep '^[a-z]'; cibadmin --query --scope resources | grep -o '<primitive [^>]*'"
+    "ceph auth ls 2>/dev/null | grep '^[a-z]'; cibadmin --query --scope resources | grep -o '<primitive [^>]*'; "
+    "rados -p vms listomapkeys cairn.ha | sed 's,.*/,,' | sort"
 )
 NO_REFUSAL = re.compile(r"Traceback|MODULE FAILURE|Module failed: .*Error|Unsupported parameters|UNREACHABLE")
 

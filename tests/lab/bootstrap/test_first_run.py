@@ -64,10 +64,8 @@ def test_a_lost_manager_is_restored_with_its_history_while_vms_run(room, record_
         assert done.state == RunState.DONE, [problem.text for problem in done.problems]
         node = str(cairn.vm("web1").node)
     process = room.on(node, "cat /run/libvirt/qemu/web1.pid")
-    room.on("node1", "crm_resource -r vm-console --meta -p target-role -v Stopped")
-    for name in room.addresses:
-        room.on(name, "virsh destroy console; true")
-    room.on("node1", "crm_resource --wait; for image in $(rbd ls vms | grep ^console); do rbd rm vms/$image; done")
+    room.on("node1", "cairn vm power-off console")
+    room.on("node1", "for image in $(rbd ls vms | grep ^console); do rbd rm vms/$image; done")
     laptop, start = room.other_laptop(), time.monotonic()
     variables = (f"restore={room.addresses['node2']}", f"recovery={room.laptop.inventory}/cairn-recovery.vault")
     laptop.bootstrap(*variables, passphrase=room.laptop.passphrase()).succeed()

@@ -19,7 +19,7 @@ from network import IN
 from plan import group_hosts
 
 from lab import Lab
-from tests.lab.harness import witness
+from tests.lab.harness import table, witness
 from tests.lab.harness.acks import PORT, Acks, lost
 from tests.lab.harness.basics import ROOT, Failure, expect, wait
 from tests.lab.harness.locks import Locks
@@ -52,8 +52,7 @@ INSTALL_IN_DEBIAN = (
     " && systemctl daemon-reload && systemctl enable -q witness && systemctl restart witness && sync"
 )
 BLOCK = 4096
-# Runs a script with a node's library.
-PYTHON = "PYTHONPATH=/usr/local/lib/cairn/library/current python3"
+PYTHON = table.PYTHON
 # Only a node without Ceph has it.
 ETCD = "/etc/cairn/etcd.json"
 ETCD_MEMBERS = """
@@ -221,10 +220,13 @@ class Cluster:
         """Return Pacemaker's status; it is empty if no node answers."""
         return ElementTree.fromstring(self.ask(" ".join(("crm_mon -1 --output-as=xml", *options))) or "<none/>")
 
+    def view(self) -> dict[str, Any]:
+        """Return what table.VIEW prints; nothing if no node answers, or if the cluster is of a release 1.x."""
+        return dict(json.loads(self.ask(table.VIEW) or "{}"))
+
     def homes(self) -> dict[str, str]:
-        """Return the node of each VM that runs according to Pacemaker."""
-        started = self.crm_mon().iterfind("resources/resource[@role='Started'][@resource_agent='ocf:cairn:vm'][node]")
-        return {one.attrib["id"].removeprefix("vm-"): one[0].attrib["name"] for one in started}
+        """Return the node of each VM that runs according to the cluster."""
+        return dict(self.view().get("homes", {}))
 
     def dc(self) -> str:
         """Return the name of Pacemaker's DC."""
@@ -267,10 +269,11 @@ class Cluster:
     def _ill_pacemaker(self) -> list[str]:
         if not self.pacemaker:
             return []
-        text = self.ask("crm_mon -1 --output-as=xml")
+        text = self.ask("crm_mon -1 -r --output-as=xml")
         if not text:
             return ["Pacemaker does not answer"]
-        nodes = ElementTree.fromstring(text).findall("./nodes/node")
+        shown = ElementTree.fromstring(text)
+        nodes = shown.findall("./nodes/node")
         wanted = {"online": "true", "pending": "false", "unclean": "false", "standby": "false", "maintenance": "false"}
         wrong = [
             f"{node.get('name')} is not {'' if value == 'true' else 'without '}{key}"
@@ -278,11 +281,17 @@ class Cluster:
             for key, value in wanted.items()
             if node.get(key) != value
         ]
+        for one in shown.iterfind("resources/resource[@resource_agent='ocf:cairn:vms']"):
+            name = one.attrib["id"].removeprefix("vms-")
+            works = (one.get("role"), one.get("failed"), one.get("pending")) == ("Started", "false", None)
+            if name in self.nodes and not (works and one.find(f"node[@name='{name}']") is not None):
+                wrong.append(f"{name} is not ready for VMs")
         return wrong or ([] if len(nodes) >= len(self.nodes) else ["Pacemaker does not know all nodes"])
 
     def failures(self) -> list[str]:
-        """Return the resources that stay failed or stopped until an administrator cleans up."""
-        return [
+        """Return the resources and VMs that stay failed or stopped until an administrator cleans up."""
+        off = self.view().get("off", {"each VM": "no node can read the table"})
+        return [f"{vm} is off: {why}" for vm, why in off.items()] + [
             f"{one.get('id')} stays {one.get('role')} after a failure"
             for one in self.crm_mon("-r").iterfind("resources/resource")
             if one.get("failed") == "true" or one.get("active") != "true"

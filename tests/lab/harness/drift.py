@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from tests.lab.harness import table
+
 FIRST_UUID = "virsh secret-list | awk '/ceph/ {print $1; exit}'"
 
 
@@ -77,7 +79,7 @@ DRIFTS = (
     ),
     Drift(
         "VM stopped",
-        "crm_resource --resource vm-web2 --meta --set-parameter target-role --parameter-value Stopped",
-        "! crm_resource --resource vm-web2 --meta --get-parameter target-role | grep -q Stopped",
+        table.changing("table.set('web2', wanted=False)"),
+        table.command("assert read_view().table.vms['web2'].wanted"),
     ),
 )

@@ -69,13 +69,9 @@ def _remove(group: Path) -> None:
 
 
 def unfinished(cluster: Cluster) -> list[str]:
-    """Return what migrations have left in Pacemaker and on the nodes."""
-    cib, homes = cluster.ask("cibadmin --query --scope configuration"), cluster.homes()
-    found = [
-        f"the CIB has {word}"
-        for word in ('id="moved-', 'id="asked-', "cairn-draining", "cairn-override")
-        if word in cib
-    ] + cluster.failures()
+    """Return what migrations have left in the table, in Pacemaker and on the nodes."""
+    view = cluster.view()
+    found, homes = view.get("unfinished", []) + cluster.failures(), view.get("homes", {})
     places = cluster.places()
     return found + [f"{vm} is on {set(places[vm])}" for vm in cluster.guests if places[vm] != {homes.get(vm)}]
 

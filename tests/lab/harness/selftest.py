@@ -15,7 +15,7 @@ from tests.lab.harness.site import Site
 # Each prints a line with "selftest" for what is left.
 IN_CLUSTER = f"""
 rbd ls vms; rbd trash ls vms; rados -p vms ls | grep -v ^rbd_data
-for object in cairn.vms cairn.backups cairn.restore; do rados -p vms listomapkeys $object; done
+for object in cairn.vms cairn.ha cairn.backups cairn.restore; do rados -p vms listomapkeys $object; done
 rados -p vms listxattr cairn.locks | grep -v '^lock.selftest$'
 cibadmin --query --scope configuration
 cairn-backup forget

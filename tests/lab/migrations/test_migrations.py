@@ -53,8 +53,8 @@ def guests_on(cluster, node):
     return {guest for guest, home in cluster.homes().items() if home == node}
 
 
-def await_home(cluster, guest, *nodes):
-    wait(lambda: unfinished(cluster) or [f"{guest} has not moved"] * (cluster.homes().get(guest) not in nodes), SECONDS)
+def unmoved(cluster, *nodes):
+    return [] if cluster.homes().get(GUEST) in nodes else [f"{GUEST} has not moved"]
 
 
 def await_report(cluster, node, since):
@@ -218,7 +218,7 @@ def test_a_drain_restarts_a_vm_if_the_inventory_allows_it(cluster, play):
         play("undrain", node=node)
 
 
-def test_a_move_that_pacemaker_decides_fails_and_is_tried_again(cluster):
+def test_a_move_for_a_standby_fails_and_is_tried_again(cluster):
     node, targets, since = cluster.homes()[GUEST], others(cluster), time.time()
     with unharmed(cluster):
         refuse_migrations(cluster, *targets)
@@ -227,22 +227,23 @@ def test_a_move_that_pacemaker_decides_fails_and_is_tried_again(cluster):
             await_report(cluster, node, since)
             assert cluster.places()[GUEST] == {node}
             cluster.repairs.close()
-            await_home(cluster, GUEST, *targets)
+            # The cluster rests for a minute first, or for two after an earlier failure.
+            wait(lambda: unmoved(cluster, *targets) or unfinished(cluster), 2 * SECONDS)
         finally:
             cluster.run(node, f"crm_standby --node {node} --delete")
 
 
-def test_a_held_vm_that_crashes_is_started_again(cluster):
+def test_a_vm_that_cannot_leave_and_crashes_is_started_elsewhere(cluster):
     node, targets, since = cluster.homes()[GUEST], others(cluster), time.time()
     with unharmed(cluster, GUEST):
         refuse_migrations(cluster, *targets)
-        cluster.run(node, f"crm_resource --resource vm-{GUEST} --ban --node {node}")
+        cluster.run(node, f"crm_standby --node {node} --update on")
         try:
             await_report(cluster, node, since)
             cluster.run(node, f"virsh destroy {GUEST}")
-            await_home(cluster, GUEST, *targets)
+            wait(lambda: unmoved(cluster, *targets), SECONDS)
         finally:
-            cluster.run(node, f"crm_resource --resource vm-{GUEST} --clear")
+            cluster.run(node, f"crm_standby --node {node} --delete")
 
 
 @pytest.mark.parametrize("refused", [False, True], ids=["stop_migrates", "stop_restarts"])
@@ -282,15 +283,15 @@ def test_a_node_that_dies_during_the_migration_of_two_others(cluster, site, play
         wait(lambda: [f"{GUEST} has not moved"] * (cluster.homes().get(GUEST) != target), SECONDS)
 
 
-@pytest.mark.parametrize("held", [False, True], ids=["source_killed", "source_killed_held"])
-def test_a_vm_whose_node_dies_during_the_copy_is_failed_over(cluster, site, background, held):
+@pytest.mark.parametrize("standby", [False, True], ids=["source_killed", "source_killed_in_standby"])
+def test_a_vm_whose_node_dies_during_the_copy_is_failed_over(cluster, site, background, standby):
     with unharmed(cluster) as lost:
         copy = SlowCopy(cluster, GUEST, others(cluster)[0])
         lost.update(guests_on(cluster, copy.source))
-        if held:
-            cluster.repairs.callback(cluster.ask, f"crm_resource --resource vm-{GUEST} --clear")
-            cluster.ask(f"crm_resource --resource vm-{GUEST} --move --node {copy.target}")
-        run = None if held else background(site.play, "vm/migrate", vms=GUEST, to=copy.target)
+        if standby:
+            cluster.repairs.callback(cluster.ask, f"crm_standby --node {copy.source} --delete")
+            cluster.ask(f"crm_standby --node {copy.source} --update on")
+        run = None if standby else background(site.play, "vm/migrate", vms=GUEST, to=copy.target)
         copy.await_begin()
         runs, begin = cluster.runs(), time.monotonic()
         cluster.kill(copy.source)

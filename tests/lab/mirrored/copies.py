@@ -49,7 +49,7 @@ def unpair(site: Site) -> None:
 
 
 def await_home(cluster: Cluster, node: str, vm: str = VM) -> None:
-    """Wait until Pacemaker runs a VM on a node. A node that has just booted answers before it knows that."""
+    """Wait until the cluster runs a VM on a node. A node that has just booted answers before it knows that."""
     wait(lambda: [] if (home := cluster.homes().get(vm)) == node else [f"{vm} runs on {home}"], ANSWER_SECONDS)
 
 

@@ -30,7 +30,7 @@ MINUTE = 60
 SECOND_LOST_SECONDS = 10
 DRBD_PORTS = "11000-14999"
 GROUP = f"cairn-{POOL}"
-# As if somebody had removed Pacemaker's ban.
+# As if somebody had told the table that the copy is current.
 ACQUIRE = f"""{WITH_POOL}
 try:
     pool.acquire("{VM}.disk0")

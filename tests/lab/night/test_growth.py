@@ -5,11 +5,12 @@ NODES sets other sizes than "3 16 32"; the test of a remote node needs at least 
 
 from __future__ import annotations
 
+import json
 import re
-from xml.etree import ElementTree
 
 import pytest
 
+from tests.lab.harness import table
 from tests.lab.harness.basics import wait
 from tests.lab.harness.cluster import benchmark
 
@@ -25,10 +26,8 @@ crushtool -i map --test --rule $rule --pool-id 1 --num-rep 3 --min-x 0 --max-x 1
 
 
 def places(node) -> dict[str, str]:
-    """Return the node of each resource that runs."""
-    shown = ElementTree.fromstring(node.check_output("nice crm_mon -1 --output-as=xml"))
-    started = shown.iterfind("resources/resource[@role='Started'][node]")
-    return {one.attrib["id"]: one[0].attrib["name"] for one in started}
+    """Return the node of each VM that runs; nothing while the store is silent."""
+    return json.loads(node.run(table.VIEW).stdout or "{}").get("homes", {})
 
 
 @pytest.mark.number(323)
@@ -43,11 +42,11 @@ def test_a_vm_migrates_to_a_remote_node_and_restarts_elsewhere_when_that_is_lost
     play("vm/migrate", vms="vm1", to="node17")
     node = host("node1")
     before = places(node)
-    assert before["vm-vm1"] == "node17"
+    assert before["vm1"] == "node17"
     lab("kill", "node17")
-    seconds = wait(lambda: ["vm1 does not run"] if places(node).get("vm-vm1", "node17") == "node17" else [], 600)
+    seconds = wait(lambda: ["vm1 does not run"] if places(node).get("vm1", "node17") == "node17" else [], 600)
     record_property("the VM of a remote node runs elsewhere after", f"{seconds:.0f} s")
-    others = {name: place for name, place in before.items() if name.startswith("vm-") and place != "node17"}
+    others = {name: place for name, place in before.items() if place != "node17"}
     assert others.items() <= places(node).items(), "other VMs have moved"
 
 

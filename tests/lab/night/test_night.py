@@ -11,6 +11,7 @@ from xml.etree import ElementTree as ET
 
 import pytest
 
+from tests.lab.harness import table
 from tests.lab.harness.basics import succeed, wait
 from tests.lab.harness.cluster import Cluster
 
@@ -36,10 +37,7 @@ def everywhere(cluster: Cluster, command: str) -> str:
 
 
 def booted(cluster: Cluster, since: int) -> list[str]:
-    """Return the VMs for which libvirt has started a QEMU that did not wait for a migration.
-
-    Pacemaker's starts don't tell: if it is interrupted in a move to a remote node, it starts the guest that runs there.
-    """
+    """Return the VMs for which libvirt has started a QEMU that did not wait for a migration."""
     logs = everywhere(cluster, "find /var/log/libvirt/qemu -name '*.log' ! -name '*-console.log' -exec cat {} +")
     parts = re.split(r"(?m)^(.*): starting up libvirt", logs)
     return [
@@ -54,8 +52,8 @@ def only_migrations(cluster: Cluster):
     """Fail if a VM restarts or a node is fenced meanwhile, or if no VM migrates."""
     since, before = int(time.time()), cluster.homes()
     yield
-    log = everywhere(cluster, f"journalctl -u pacemaker --since @{since}")
-    assert re.search("Result of migrate_from operation for vm-", log), "the journals show no migration"
+    log = everywhere(cluster, f"journalctl -u pacemaker -u cairn-migrate --since @{since}")
+    assert re.search(r"vm\d+ runs on node\d\.", log), "the journals show no migration"
     assert re.findall("Requesting fencing.*", log) == []
     assert booted(cluster, since) == []
     assert before.keys() <= cluster.homes().keys()
@@ -100,7 +98,7 @@ def test_one_command_gives_an_empty_node_its_share(cluster, play, record_propert
         node = cluster.homes()["vm1"]
         play("drain", node=node)
         # As after a failure, its VMs don't return.
-        cluster.ask("cibadmin --delete-all --force --xpath \"//rsc_location[starts-with(@id, 'drained-')]\"")
+        cluster.run("node1", table.changing("[table.set(name, home='') for name in list(table.vms)]"))
         play("undrain", node=node)
         before = cluster.homes()
         assert node not in before.values()
@@ -126,7 +124,7 @@ def test_a_new_vm_starts_where_the_planner_says(cluster, site, play):
     assert said, "the placement is not explained"
     assert cluster.homes() == before | {"new": said[1]}
     assert booted(cluster, since) == ["new"]
-    assert "cairn-place" not in cluster.run("node1", "cibadmin --query")
+    assert "-new" not in cluster.run("node1", "cibadmin --query")
 
 
 @pytest.mark.number(224)

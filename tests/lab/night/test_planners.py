@@ -12,7 +12,7 @@ from tests.lab.harness import ROOT
 
 
 @pytest.mark.number(321)
-def test_pacemaker_would_restart_only_the_vms_of_a_lost_node():
+def test_the_cluster_would_restart_only_the_vms_of_a_lost_node():
     done = subprocess.run((sys.executable, "benchmarks/scheduler.py"), cwd=ROOT, check=False)
     assert not done.returncode
 

@@ -10,6 +10,7 @@ import time
 
 import pytest
 
+from tests.lab.harness import table
 from tests.lab.harness.basics import start, wait
 from tests.lab.harness.machines import Machines
 from tests.lab.operations.pings import pinging
@@ -24,10 +25,11 @@ OTHERS = ["web2", "db1"]
 
 
 def leftovers(machines):
-    """Return what a playbook must not leave behind: drained nodes, temporary constraints and attributes, flags."""
+    """Return what a playbook must not leave behind: drained nodes, requests, temporary attributes, flags."""
     cib = machines.run("node1", "cibadmin --query --scope configuration")
-    found = re.findall(r'id="((?:drained|moved)-[^"]+|cairn-stopped)"', cib)
-    found += re.findall(r'name="(standby|cairn-draining|cairn-reboot|cairn-update)"', cib)
+    view = json.loads(machines.run("node1", table.VIEW))
+    found = view["unfinished"] + view["away"] + ["the cluster is stopped"] * view["stopped"]
+    found += re.findall(r'name="(standby|cairn-reboot|cairn-update)"', cib)
     dump = json.loads(machines.run("node1", "timeout 60 ceph osd dump --format json"))
     flags = set(dump.get("flags_set", [])) & {"noout", "norecover", "nobackfill", "norebalance"}
     return found + sorted(flags) + [f"noout of {host}" for host in dump.get("crush_node_flags", {})]
@@ -96,13 +98,12 @@ def test_a_drain_that_cannot_succeed_is_refused(machines, play, refuse):
 
 
 def test_a_migration_that_cannot_succeed_is_refused(machines, refuse):
-    refuse("nobody can't be moved: Pacemaker has no resource for it", "vm/migrate", vms="nobody")
+    refuse("nobody can't be moved: it is not highly available", "vm/migrate", vms="nobody")
     refuse("can't move to delta: this cluster has only", "vm/migrate", vms="web1", to="delta")
-    only = '<rsc_location id="cairn-nodes-web1" rsc="vm-web1"><rule id="only" score="-INFINITY"><expression '
-    only += f'id="one" attribute="#uname" operation="ne" value="{machines.where()["web1"]}"/></rule></rsc_location>'
-    machines.run("node1", f"cibadmin --create --scope constraints --xml-text '{only}'")
+    allow = "table.set('web1', terms=table.vms['web1'].terms._replace(nodes={!r}))"
+    machines.run("node1", table.changing(allow.format((machines.where()["web1"],))))
     refuse("only .* may run it", "vm/migrate", vms="web1")
-    machines.run("node1", "cibadmin --delete --scope constraints --xml-text '<rsc_location id=\"cairn-nodes-web1\"/>'")
+    machines.run("node1", table.changing(allow.format(None)))
 
 
 def test_site_does_not_undo_a_drain(machines, play):

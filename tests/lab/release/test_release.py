@@ -7,6 +7,8 @@ that write. tests/unit/releases opens what needs no cluster.
 from __future__ import annotations
 
 import json
+import re
+import shlex
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 
@@ -14,7 +16,7 @@ import pytest
 
 from tests.lab.harness import basics
 from tests.lab.harness.basics import recreate, wait
-from tests.lab.harness.cluster import Cluster
+from tests.lab.harness.cluster import PYTHON, Cluster
 from tests.lab.harness.repository import SERVER
 from tests.unit.last_release import chosen_release
 
@@ -57,6 +59,28 @@ with open_store(60) as store:
     else:
         print(json.dumps({name: record.get("identity") for name, record in records.read(store).items()}))
 """
+# Runs the changeover, and dies at one of its steps.
+INTERRUPTED = 9
+CHANGEOVER = f"""
+import os, sys
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import changeover
+def die(*_arguments):
+    os._exit({INTERRUPTED})
+if sys.argv[1] == "deleted":
+    changeover.cli.amend = lambda change, amend=changeover.cli.amend: die(amend(change))
+else:
+    before = dict(left_alone="activate", recorded="release", adopted="merge")[sys.argv[1]]
+    assert hasattr(changeover, before)
+    setattr(changeover, before, die)
+changeover.change_over(dict(timeout=120), check_mode=False)
+""".encode()
+STEPS = ("left_alone", "recorded", "adopted", "deleted")
+CONSTRAINT = f"""--xml-text '<rsc_location id="my-own" rsc="vm-{STORED}" node="{HOME}" score="1"/>'"""
+CONSTRAIN = f"cibadmin --create --scope constraints {CONSTRAINT}"
+UNCONSTRAIN = f"cibadmin --delete --scope constraints {CONSTRAINT}"
+NAMED = f"my-own in Pacemaker refers to vm-{STORED}, .* say it with vm_nodes or vm_prefer"
+# The role ha installs it several tasks before the changeover.
+AGENT = "/usr/lib/ocf/resource.d/cairn/vms"
 
 
 @dataclass(frozen=True)
@@ -151,6 +175,31 @@ def check_expiry(cluster: Cluster, play, backups: Backups) -> None:
     cluster.run(HOME, "cairn-backup restic prune --max-unused 0", seconds=SECONDS)
 
 
+def await_saved(cluster: Cluster, *, constrained: bool) -> None:
+    """Wait until the nodes' files have the constraint, or no longer. preflight reads those."""
+    saved = f"{'' if constrained else '! '}grep -q my-own /var/lib/pacemaker/cib/cib.xml"
+    wait(lambda: [f"{node} has an old CIB" for node in cluster.nodes if not cluster.succeeds(node, saved)], SECONDS)
+
+
+def stop_at_a_constraint(cluster: Cluster, site, *words: str) -> None:
+    """preflight names a user's constraint. One that comes later stops site.yml just before the changeover."""
+    cluster.run(HOME, CONSTRAIN)
+    await_saved(cluster, constrained=True)
+    site.refuse(NAMED, "site", *words)
+    assert [node for node in cluster.nodes if cluster.succeeds(node, f"test -e {AGENT}")] == []
+    cluster.run(HOME, UNCONSTRAIN)
+    await_saved(cluster, constrained=False)
+
+    late = f"until test -e {AGENT}; do sleep 0.2; done; {CONSTRAIN}"
+    cluster.run(HOME, f"systemd-run --quiet --collect sh -c {shlex.quote(late)}")
+    done = site.play("site", *words)
+    assert done.status
+    assert re.search(NAMED, done.text)
+    assert 'id="vms-node1"' in cluster.run(HOME, "cibadmin --query --scope resources")
+    cluster.run(HOME, UNCONSTRAIN)
+    await_saved(cluster, constrained=False)
+
+
 @pytest.mark.number(341)
 @pytest.mark.timeout(7200)
 def test_upgrade_from_the_last_release(released, cluster, site, play, record_property):
@@ -160,14 +209,21 @@ def test_upgrade_from_the_last_release(released, cluster, site, play, record_pro
     wait(lambda: [f"{vm} does not run" for vm in VMS if not cluster.sampler.pids(vm)], 60)
     before = list(map(cluster.sampler.pids, VMS))
 
-    if release.formats["inventory"] == 1:
+    words = ("-e", "preflight_new_defaults=true") if release.formats["inventory"] == 1 else ()
+    if words:
         asked = site.play("site")
         assert asked.status, "backups have begun without a question"
         assert "preflight_new_defaults" in asked.text
-        play("site", "-e", "preflight_new_defaults=true")
-    else:
-        play("site")
+    stop_at_a_constraint(cluster, site, *words)
+    # Each run has to get past the step at which the one before has died.
+    for step in STEPS:
+        done = cluster.on(HOME, f"{PYTHON} - {step}", stdin=CHANGEOVER, seconds=3 * SECONDS)
+        assert done.returncode == INTERRUPTED, f"{step}: {done.stderr.decode()}"
+        assert list(map(cluster.sampler.pids, VMS)) == before, f"a VM was restarted, in the step {step}"
+    play("site", *words)
     assert list(map(cluster.sampler.pids, VMS)) == before, "a VM was restarted"
+    assert {vm: {node} for vm, node in cluster.homes().items()} == {vm: cluster.sampler.nodes(vm) for vm in VMS}
+    assert re.findall(r'id="(?:vm-|cairn-vm).*?"', cluster.run(HOME, "cibadmin --query --scope configuration")) == []
     identities = json.loads(library(cluster, "identities"))
     assert identities.keys() == {*VMS, STORED, *([REUSED] if backups else [])}
     assert len(set(identities.values()) - {None}) == len(identities), identities

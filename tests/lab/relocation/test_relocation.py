@@ -21,9 +21,11 @@ from login import find_manager
 
 from tests.console.steps import Console, Wanted, change_in_another_cluster, move_to_cluster, start_browser
 from tests.lab.harness.basics import ROOT, record, recreate, wait
+from tests.lab.harness.table import PYTHON
 from tests.lab.relocation import recorder
 from tests.lab.relocation.side import SECONDS, VM, Side, pause_of
 
+AGENT = "ansible_collections.cairn.hci.plugins.module_utils.programs.agent"
 pytestmark = [pytest.mark.lab("east", start="nothing"), pytest.mark.story]
 
 OF_ONE_SERVER = ("ceph_pools", "ceph_config", "ha_fencing", "ha_spare", "preflight_allow_few_nodes")
@@ -88,7 +90,7 @@ def expect_in(side, other, before, restarts=0):
 def move(source, target):
     """Run the command, which must leave nothing in the source but the trash."""
     assert not source.move(target).status
-    assert VM not in source.ask(f"rbd ls vms; rbd ls {source.pool}; crm_resource --list-raw")
+    assert VM not in source.ask(f"rbd ls vms; rbd ls {source.pool}; rados -p vms listomapkeys cairn.ha")
     assert f"{VM}.disk1" in source.ask(f"rbd trash ls {source.pool}")
 
 
@@ -177,7 +179,8 @@ def test_a_source_that_is_killed_late_does_not_start_the_vm_again(sides):
     with stopped(east, west, "late"):
         before = east.records()
         east.lab("kill", home)
-    assert "has moved" in east.machines.ask(other, f"python3 -I /usr/local/lib/cairn/vm.py start {VM} 2>&1")
+    start = f"import time; from {AGENT} import vm; vm.start({VM!r}, time.monotonic() + 60)"
+    assert "has moved" in east.machines.ask(other, f"{PYTHON} 2>&1", start)
     east.revive(home)
     move(east, west)
     expect_in(west, east, before)

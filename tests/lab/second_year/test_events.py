@@ -161,10 +161,10 @@ def test_a_node_recovers_from_a_full_system_disk(year):
 @pytest.mark.number(410)
 def test_changes_by_hand_are_shown_or_put_back(year):
     with year.undisturbed("changes by hand"):
-        year.enter(f"crm_attribute -n maintenance-mode -v true && crm_resource -r vm-web1 --ban -N {NODE}")
+        year.enter("crm_attribute -n maintenance-mode -v true")
         year.enter("ceph osd set noout")
-        year.expect_status("Pacemaker is in maintenance mode", "web1: it was moved or banned", "recovery/by-hand.md")
-        year.follow("recovery/by-hand", "crm_resource -r vm-web1 --clear", "crm_attribute -n maintenance-mode -D")
+        year.expect_status("Pacemaker is in maintenance mode", "recovery/by-hand.md")
+        year.follow("recovery/by-hand", "crm_attribute -n maintenance-mode -D")
         year.follow("recovery/by-hand", "ceph osd unset noout")
         for one in BY_HAND:
             year.enter(f"{one.change} && ! ( {one.repaired} )", NODE)

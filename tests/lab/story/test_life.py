@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import json
+from contextlib import contextmanager
 from dataclasses import replace
 
 import pytest
 from cairn.models import Edit, RunState
 from login import find_manager
 
+from tests.lab.harness import table
 from tests.lab.harness.basics import wait
 from tests.lab.harness.cluster import Cluster
 from tests.lab.harness.guests import expect_as_declared
@@ -29,6 +31,8 @@ SETTINGS = {
     "vm_wait": 0,
 }
 SHOWN_SECONDS = 120
+# Returns when the node's service has made five more rounds.
+ROUNDS = "f=/run/cairn/vms.pulse; for _ in $(seq 5); do t=$(cat $f); while grep -qxF $t $f; do sleep 0.2; done; done"
 
 
 @pytest.fixture
@@ -57,6 +61,14 @@ def note(machines):
     return machines.ask(VM, "cat /data/note")
 
 
+@contextmanager
+def same_cib(machines):
+    """Fail if Pacemaker learns of anything meanwhile."""
+    before = machines.run(machines.nodes[0], "cibadmin --query")
+    yield
+    assert machines.run(machines.nodes[0], "cibadmin --query").splitlines() == before.splitlines()
+
+
 def test_backups_get_a_place(site, host):
     set_up_backups(site)
     assert host("console").file("/srv/backup/lab/config").is_file
@@ -78,10 +90,19 @@ def test_its_processor_is_a_named_model_that_libvirt_checks(host, machines):
     assert f">{machines.variables[VM]['vm_cpu_model']}<" in shown
 
 
+def test_an_idle_cluster_writes_nothing_to_the_table(machines):
+    node = machines.nodes[0]
+    wait(lambda: ["the cluster is busy"] * json.loads(machines.run(node, table.VIEW))["busy"], SHOWN_SECONDS)
+    before = machines.run(node, table.REVISIONS)
+    machines.run(node, f"timeout {SHOWN_SECONDS} sh -c '{ROUNDS}'")
+    assert machines.run(node, table.REVISIONS) == before
+
+
 def test_it_migrates_without_a_restart(cairn, machines):
     boot = machines.boot(VM)
     target = min(set(machines.nodes) - {machines.where()[VM]})
-    finish(cairn, cairn.start("migrate", {"vms": [VM], "to": target}))
+    with same_cib(machines):
+        finish(cairn, cairn.start("migrate", {"vms": [VM], "to": target}))
     assert (machines.where()[VM], machines.boot(VM)) == (target, boot)
     wait(lambda: [] if cairn.vm(VM).node == target else ["the manager shows its old node"], SHOWN_SECONDS)
 
@@ -90,7 +111,9 @@ def test_it_returns_to_a_snapshot(cairn, machines):
     write(machines, "monday")
     finish(cairn, cairn.start("snapshot", {"vms": [VM], "snapshot": "monday"}))
     write(machines, "tuesday")
-    finish(cairn, cairn.start("rollback", {"vm": VM, "snapshot": "monday"}))
+    # That stops the VM, and starts it again.
+    with same_cib(machines):
+        finish(cairn, cairn.start("rollback", {"vm": VM, "snapshot": "monday"}))
     assert note(machines) == "monday"
 
 

@@ -45,6 +45,7 @@ def test_the_archive_has_every_machine_and_no_secret(site, tmp_path):
     assert yaml.safe_load(files["inventory.yml"])["hosts"][first]["ha_bmc"] == site.hosts[first]["ha_bmc"] | HIDDEN
     assert "cairn" in files["machines/console/manager/cairn.txt"]
     assert "quorum" in files[f"machines/{first}/ceph-cluster/ceph-status.txt"]
+    assert "/web1 {" in files[f"machines/{first}/vms/python3.txt"]
     for node in machines.nodes:
         assert "pacemaker" in files[f"machines/{node}/system/dpkg-query.txt"]
         assert "corosync" in files[f"machines/{node}/corosync/journal.txt"]

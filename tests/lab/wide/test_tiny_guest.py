@@ -31,7 +31,7 @@ def test_it_shuts_down_when_asked_and_its_records_go_on(lab, mode, record_proper
     machines = Machines(lab.inventory)
     before, boot = records(machines), machines.boot(VM)
     machines.inside(VM, "true")
-    # Unlike `virsh shutdown`, this leaves the VM running, so that Pacemaker sees no failure.
+    # Unlike `virsh shutdown`, this leaves the VM running, so that the cluster sees no failure.
     machines.run(machines.where()[VM], f"virsh reboot --mode {mode} {VM}")
     start = time.monotonic()
     wait(lambda: [f"{VM} has not restarted"] if machines.boot(VM) in {boot, ""} else [], BOOT_SECONDS)

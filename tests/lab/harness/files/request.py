@@ -9,7 +9,7 @@ import subprocess
 import sys
 
 from ansible_collections.cairn.hci.plugins.module_utils.base.resource import converge
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.migration import Migrations
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.requests import Migrations
 from ansible_collections.cairn.hci.plugins.module_utils.engines.store.opener import connection
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup import records
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.snapshots import CONNECTION

@@ -32,7 +32,7 @@
   register: vm_test_domains
   changed_when: false
 
-- name: Check that Pacemaker started the VM once, on its node
+- name: Check that the cluster started the VM once, on its node
   ansible.builtin.assert:
     that:
       - vm_test_check is changed

@@ -10,7 +10,7 @@
     vm_test_root: {name: root, pool: "{{ vm_test_pool }}", image: cairn-test.root}
     vm_test_data: {name: data, pool: "{{ vm_test_pool }}", image: cairn-test.data}
     vm_test_lan: {name: lan, bridge: "{{ vm_test_bridge }}"}
-    # Without an operating system, the VM ignores a shutdown request, so Pacemaker has to power it off.
+    # Without an operating system, the VM ignores a shutdown request, so its node has to power it off.
     vm_test_options:
       name: cairn-test
       memory: 256MiB

@@ -14,10 +14,10 @@
   cairn.hci.vm: *remove
   register: vm_test_gone_again
 
-- name: List resources, definitions, domains and images
+- name: List records, definitions, domains and images
   ansible.builtin.command: "{{ item }}"
   loop:
-    - cibadmin --query --scope configuration
+    - rados --pool {{ vm_test_pool }} listomapkeys cairn.ha
     - rados --pool {{ vm_test_pool }} listomapkeys cairn.vms
     - virsh --connect qemu+tls://{{ vm_test_home }}/system list --all --name
     - rbd list {{ vm_test_pool }}

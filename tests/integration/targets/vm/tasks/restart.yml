@@ -25,7 +25,7 @@
   vars: *watchdog
   register: vm_test_restarted
 
-- name: Check that the pending restart is reported until Pacemaker has restarted the VM
+- name: Check that the pending restart is reported until the cluster has restarted the VM
   ansible.builtin.assert:
     that:
       - vm_test_waits is changed
