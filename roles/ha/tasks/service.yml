@@ -6,6 +6,8 @@
         content: "{{ migration_settings | to_json(sort_keys=true) }}\n"
       - path: /usr/local/lib/cairn/migrate.py
         content: "{{ 'programs.vms.service' | cairn.hci.launcher }}"
+      - path: /usr/local/lib/cairn/dump.py
+        content: "{{ 'programs.vms.dump' | cairn.hci.launcher }}"
       - path: /usr/local/lib/cairn/receive.py
         content: "{{ 'verbs.move_to_cluster.gate' | cairn.hci.launcher }}"
       - path: /etc/systemd/system/cairn-migrate.service

@@ -97,6 +97,12 @@ PARTS = (
         journal=units("pacemaker*"),
     ),
     Part(
+        "vms",
+        "/usr/local/lib/cairn/dump.py",
+        commands=("python3 -IB /usr/local/lib/cairn/dump.py",),
+        files=("/run/cairn/vms.permit", "/run/cairn/vms.ignored", "/run/cairn/vms/*[!~]"),
+    ),
+    Part(
         "libvirt",
         "/etc/libvirt/qemu.conf",
         commands=tuple(f"virsh --readonly --connect=qemu:///system {words}" for words in ("version", "list --all")),
