@@ -41,7 +41,7 @@ SIMULATED := PYTHONPATH=manager:collections:. python -m tests.unit.manager.demo
 PORT := 8000
 VCENTER := build/vcenter/vcenter
 SUITES += test-vmware test-xcp test-relocation
-APART := backup balance boot clusters failover firewall growth manager move networks nfs planning repository restore scheduler storage vmware
+APART := backup balance boot clusters failover firewall growth manager move networks nfs planning repository restore scheduler services storage vmware
 INSTALLER_KEYS ?= $(wildcard ~/.ssh/id_*.pub)
 OURS := $(wildcard benchmarks docs installer lab manager tests/changed.py)
 export VIRTUAL_ENV := $(CURDIR)/$(VENV)
@@ -384,7 +384,9 @@ bench-growth: ## measure site.yml while a separate lab grows to NODES="3 16 32"
 
 bench-planning: ## measure preflight with up to 100 nodes and 10,000 VMs; needs no lab
 
-bench-scheduler: $(TOOLS) ## measure Pacemaker's scheduler with up to 100 nodes; needs no lab
+bench-scheduler: $(TOOLS) ## measure Pacemaker's scheduler and the placing with 100 nodes and 3,000 VMs; needs no lab
+
+bench-services: $(TOOLS) ## measure a failover among 100 real services of nodes, with 3,000 stand-in guests; needs no lab
 
 bench-backup: ## measure backups; needs the lab of test-backup
 

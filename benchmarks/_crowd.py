@@ -86,6 +86,11 @@ def measure(cluster: Cluster) -> dict[str, float]:
         (there,) = cluster.sampler.nodes(name)
         domains.setdefault(there, {})[name] = cluster.run(there, f"virsh dumpxml --inactive --security-info {name}")
     declare(cluster, vm_power="stopped")
-    direct = start_directly(cluster, domains)
+    # Otherwise, the nodes would shut down guests that should be off.
+    cluster.run(node, "crm_attribute --name maintenance-mode --update true")
+    try:
+        direct = start_directly(cluster, domains)
+    finally:
+        cluster.run(node, "crm_attribute --name maintenance-mode --delete")
     declare(cluster, vm_state="absent")
     return {"elsewhere": elsewhere, "direct": direct}

@@ -26,7 +26,8 @@ TARGETS |= dict.fromkeys(("new VM", "remove", "clone", "rename", "rollback"), 3)
 LOOK_SECONDS = 0.05
 # Prints the seconds of each shutdown on a node.
 STOPS = (
-    r"sed -n 's/.*execd.* vm-bench-[a-z]* stop .*execution time \([0-9.]*\)s.*/\1/p' /var/log/pacemaker/pacemaker.log"
+    "journalctl -u cairn-migrate -o short-unix"
+    " | awk '/Shutting down bench-/ {begin = $1} /bench-[a-z]* has stopped/ {print $1 - begin}'"
 )
 Task = Callable[[], tuple[float | None, float]]
 

@@ -65,7 +65,7 @@ TITLES = {"ours": "cairn.hci", "baseline": "defaults"}
 STALL = "stall of the disks of other VMs"
 # For `killed`, as a share of the time with the defaults: what is measured, how, and the target.
 SHARES = (
-    ("failover", "elsewhere", "median", "0.18"),
+    ("failover", "elsewhere", "median", "0.12"),
     ("failover", "elsewhere", "95th percentile", "0.22"),
     (STALL, "stall", "median", "0.1"),
 )

@@ -5,12 +5,14 @@ VMS, of which all others are off and belong to one node each) have no operating 
 are full members, because each of those processes every change of the CIB. The manager's machine also holds the backups.
 The lab stays, with the inventory build/lab-growth/hosts.
 
-With NODES="3 16" PROTECTED="30 300", one run at each size adds highly available VMs until there are that many, another
-adds one more, and a node reboots. That fails if a daemon of Pacemaker is restarted, or a node is fenced.
+With NODES="3 16" PROTECTED="30 300", one run at each size adds highly available VMs until there are that many, and
+another adds one more. Those beyond the first PAUSED=300 are off. Then a member is drained and returns, and the last
+node reboots and is lost. That fails if a daemon is restarted, or another node is fenced.
 """
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import resource
@@ -22,6 +24,8 @@ from itertools import pairwise
 import yaml
 from _bench import ROOT, Bench, Object
 
+from tests.lab.harness import table
+from tests.lab.harness.basics import lab_py, wait
 from tests.lab.harness.machines import Machines
 from tests.lab.harness.repository import FOLDER, SERVER
 
@@ -38,6 +42,12 @@ WINDOW = "{0:02}:00-{0:02}:59".format((time.gmtime().tm_hour + 12) % 24)
 PROTECTED = [int(one) for one in os.environ.get("PROTECTED", "").split()]
 # The highly available VMs that have been added to the first ten.
 ADDED: list[int] = []
+PAUSED = int(os.environ.get("PAUSED", "300"))
+WAIT_SECONDS = 900
+# Longer than any pause of the nodes' services.
+IDLE_SECONDS = 40
+# What `crowd` returns, with the targets.
+RATIOS = {"a new highly available VM": "1.5", "from the verdict until a VM runs": "1.3"}
 
 
 def node(number: int) -> Object:
@@ -58,9 +68,8 @@ def write(count: int, vms: int) -> None:
     tree["nodes"]["vars"]["libvirt_cpu_overcommit"] = max([VMS, *PROTECTED])
     # 300 would need 13 GiB with disks, and two cores to idle. Only the VMs that are added alone have one, and run.
     tree["vms"]["hosts"] |= {
-        f"ha{number}": {} if number in PROTECTED else {"vm_disks": [], "vm_power": "paused"} for number in ADDED
-    }
-    # Pacemaker would probe each of them on every node, which is too much for processors that all nodes share.
+        f"ha{number}": {"vm_disks": [], "vm_power": "paused" if number < PAUSED else "stopped"} for number in ADDED
+    } | {f"ha{number}": {} for number in ADDED if number in PROTECTED}
     for number in range(RUNNING + 1, vms + 1):
         tree["vms"]["hosts"][f"vm{number}"] = {"vm_power": "stopped", "vm_ha": False}
     HOSTS.parent.mkdir(parents=True, exist_ok=True)
@@ -117,29 +126,86 @@ def add_protected(count: int, vms: int, tags: str) -> float:
     return measure("ansible-playbook", "playbooks/site.yml", f"--tags={tags}", changes=True)[0]
 
 
-def crowd(bench: Bench, count: int, vms: int) -> float:
-    """Add many VMs, then one, and reboot the last node. Return the seconds for the one."""
-    machines, last = Machines(HOSTS), f"node{count}"
+def view(machines: Machines) -> Object:
+    """Return what the cluster says about its VMs; nothing while it doesn't answer."""
+    return dict(json.loads(machines.ask("node1", table.VIEW) or "{}"))
+
+
+def await_calm(machines: Machines) -> None:
+    """Wait until nothing starts, stops or moves."""
+    wait(lambda: ["the cluster is busy"] if view(machines).get("busy", True) else [], WAIT_SECONDS)
+    machines.run("node1", "crm_resource --wait")
+
+
+def lose(machines: Machines, node: str) -> float:
+    """Cut the power of a node; return the seconds from Pacemaker's verdict until the first of its VMs runs."""
+    own, since = {vm for vm, home in view(machines)["homes"].items() if home == node}, int(time.time())
+
+    def missing() -> list[str]:
+        homes = view(machines).get("homes", {})
+        return [f"{vm} does not run" for vm in own if homes.get(vm, node) == node]
+
+    lab_py(HOSTS, "kill", node)
+    wait(missing, WAIT_SECONDS)
+    journal = f"journalctl -o short-unix --since @{since} -u pacemaker -u cairn-migrate"
+    text = "\n".join(machines.ask(name, journal) for name in machines.nodes if name != node)
+    verdicts = re.findall(rf"(?m)^(\S+) .*local execution of start operation for vms-{node} ", text)
+    starts = [moment for moment, vm in re.findall(r"(?m)^(\S+) .*: (\S+) runs\.$", text) if vm in own]
+    lab_py(HOSTS, "start", node)
+    at_home = f"crm_resource --resource vms-{node} --locate --quiet"
+    wait(lambda: [] if machines.ask("node1", at_home) == node else [f"{node} is not back"], WAIT_SECONDS)
+    return min(map(float, starts)) - min(map(float, verdicts))
+
+
+def add_quiet(bench: Bench, machines: Machines, title: str, cib: str) -> None:
+    """Add whether the `cib` has changed, after a migration and a start; and whether an idle cluster writes."""
+    machines.run("node1", f"cairn vm migrate vm1 --to node{len(machines.nodes)}")
+    machines.run("node1", "cairn vm power-off vm2 && cairn vm start vm2")
+    await_calm(machines)
+    changed = cib != machines.run("node1", "cibadmin --query")
+    bench.add(f"{title}, changes of the CIB for a new VM, a migration and a start", [changed], "", target="0")
+    before = machines.run("node1", table.REVISIONS)
+    time.sleep(IDLE_SECONDS)
+    written = before != machines.run("node1", table.REVISIONS)
+    bench.add(f"{title}, writes to the table while idle", [written], "", target="0")
+
+
+def crowd(bench: Bench, count: int, vms: int) -> tuple[float, float]:
+    """Add many VMs and then one, drain a member, and reboot and lose the last node.
+
+    Return the seconds for the one VM, and those after the verdict.
+    """
+    machines, last, title = Machines(HOSTS), f"node{count}", f"{count} nodes with {vms} highly available VMs"
 
     def daemons() -> dict[str, str]:
-        return {name: machines.boot(name) + machines.ask(name, "pgrep ^pacemaker") for name in machines.nodes}
+        processes = "pgrep ^pacemaker; systemctl show --property=MainPID cairn-migrate corosync"
+        return {name: machines.boot(name) + machines.ask(name, processes) for name in machines.nodes}
 
-    def check(before: dict[str, str], what: str) -> None:
-        machines.run("node1", "crm_resource --wait")
+    def check(before: dict[str, str], what: str, *lost: str) -> None:
+        await_calm(machines)
         history = machines.run("node1", "stonith_admin --history '*' --output-as=xml")
-        now, fenced = daemons(), re.findall(r'<fence_event [^>]*target="(.*?)"', history)
+        now, fenced = daemons(), set(re.findall(r'<fence_event [^>]*target="(.*?)"', history)) - set(lost)
         if (restarted := [name for name in before if before[name] != now[name]]) or fenced:
-            sys.exit(f"{what} went wrong. Nodes with restarted daemons: {restarted}. Fenced nodes: {fenced}.")
+            sys.exit(f"{what} went wrong. Nodes with restarted daemons: {restarted}. Fenced nodes: {sorted(fenced)}.")
 
     before, more = daemons(), vms - RUNNING - len(ADDED)
     bench.add(f"{count} nodes, {more} more highly available VMs", [add_protected(count, vms, "all")], "s")
-    one = add_protected(count, vms + 1, "vm")
-    bench.add(f"{count} nodes with {vms} highly available VMs, one more", [one], "s")
     check(before, "Adding VMs")
+    cib, one = machines.run("node1", "cibadmin --query"), add_protected(count, vms + 1, "vm")
+    bench.add(f"{title}, one more", [one], "s", note=f"{len(view(machines)['homes'])} run or are paused")
+    add_quiet(bench, machines, title, cib)
+    for verb in ("drain", "undrain"):
+        seconds = measure("ansible-playbook", f"playbooks/{verb}.yml", "-e", "node=node2", changes=True)[0]
+        bench.add(f"{title}, {verb}.yml for a member", [seconds], "s")
+    check(before, "The drain of node2")
     measure("ansible-playbook", "playbooks/reboot.yml", "-e", f"node={last}", changes=True)
     del before[last]
     check(before, f"The return of {last}")
-    return one
+    after_verdict = lose(machines, last)
+    bench.add(f"{title}, from the verdict until a VM runs", [after_verdict], "s")
+    check(before, f"The loss of {last}", last)
+    machines.run("node1", "stonith_admin --cleanup --history '*'")
+    return one, after_verdict
 
 
 def main() -> None:
@@ -152,9 +218,9 @@ def main() -> None:
         repeat(bench, count)
         if step < len(PROTECTED):
             singles.append(crowd(bench, count, PROTECTED[step]))
-            if step:
-                metric = f"a new highly available VM on {count} nodes, against the smallest cluster"
-                bench.add(metric, [singles[-1] / singles[0]], "times as long", target="2")
+            for (what, target), now, first in zip(RATIOS.items(), singles[-1], singles[0], strict=True) if step else ():
+                metric = f"{what} among {PROTECTED[step]:,} on {count} nodes, against the smallest cluster"
+                bench.add(metric, [now / first], "times as long", target=target)
         bench.finish()
 
 

@@ -1,4 +1,4 @@
-"""Measure 200 highly available VMs: adding them in one run, a run without changes, and the cost of their monitors.
+"""Measure 200 highly available VMs: adding them in one run, a run without changes, and the cost of watching them.
 
 Needs a converged lab. The VMs bench-* have 16 MiB and no disk, and all VMs that start meanwhile halt at once. For
 comparison, ocf:heartbeat:VirtualDomain then monitors some of them, unmanaged; for all of them it would need more than
@@ -20,7 +20,7 @@ PEERS = "/var/tmp/cairn-bench-peers"
 PEER_COUNT = 30
 SETTLE_SECONDS, WATCH_SECONDS, INTERVAL = 600.0, 60.0, 10
 # The agents' processes are in the same control group as Pacemaker.
-USAGE: Object = {"ansible.builtin.command": "systemctl show --property=CPUUsageNSec --value pacemaker.service"}
+USAGE: Object = {"ansible.builtin.command": "systemctl show --property=CPUUsageNSec --value pacemaker cairn-migrate"}
 
 
 def specs(count: int) -> list[Object]:
@@ -61,18 +61,18 @@ def on_nodes(command: str) -> None:
 
 
 def usage() -> float:
-    """Return the CPU seconds that Pacemaker has used so far on all nodes."""
-    return sum(int(result["result"]["stdout"]) / 1e9 for result in play([USAGE], "nodes"))
+    """Return the CPU seconds that Pacemaker and cairn-migrate have used so far on all nodes."""
+    return sum(int(one) / 1e9 for result in play([USAGE], "nodes") for one in result["result"]["stdout"].split())
 
 
 def wait_idle() -> None:
-    """Wait until Pacemaker has nothing to do."""
+    """Wait until the cluster has nothing to do."""
     settle = {"cairn.hci.settle": {"timeout": 0}}
-    wait(lambda: [] if play([settle])[-1]["result"]["settled"]["idle"] else ["Pacemaker is busy"], SETTLE_SECONDS)
+    wait(lambda: [] if play([settle])[-1]["result"]["settled"]["idle"] else ["the cluster is busy"], SETTLE_SECONDS)
 
 
 def watched() -> float:
-    """Return the share of a CPU core that an idle Pacemaker uses, averaged over all nodes."""
+    """Return the share of a CPU core that an idle cluster uses, averaged over all nodes."""
     wait_idle()
     start, before = time.monotonic(), usage()
     time.sleep(WATCH_SECONDS)
@@ -81,7 +81,7 @@ def watched() -> float:
 
 
 def cost(with_them: Object, without: Object, count: int) -> float:
-    """Return the CPU milliseconds of one monitor; `count` of them run every INTERVAL seconds."""
+    """Return the CPU milliseconds that each of `count` VMs costs in the INTERVAL of a monitor."""
     nodes = len(play([{"ansible.builtin.ping": {}}], "nodes"))
     return float((with_them["value"] - without["value"]) * nodes * INTERVAL * 1000 / count)
 
@@ -89,14 +89,14 @@ def cost(with_them: Object, without: Object, count: int) -> float:
 def measure(bench: Bench, count: int) -> None:
     """Measure all figures."""
     present = specs(count)
-    idle = bench.add("CPU cores per node, Pacemaker without VMs", [watched()], "cores")
+    idle = bench.add("CPU cores per node without VMs", [watched()], "cores")
     bench.add(f"{count} VMs added and started", [seconds(vms(), present=present)], "s")
     again = repeat(3, lambda: seconds(vms(), present=present))
     bench.add(f"{count} unchanged VMs", again, "s", target="10 s")
     run = process("vm", vms(), present=present)
     bench.add("peak memory of the module vm", [run.memory], "MiB", target="150 MiB")
-    own = bench.add(f"CPU cores per node, monitors of {count} VMs, ocf:cairn:vm", [watched()], "cores", against=idle)
-    each = bench.add("CPU of one monitor, ocf:cairn:vm", [cost(own, idle, count)], "ms")
+    own = bench.add(f"CPU cores per node with {count} VMs", [watched()], "cores", against=idle)
+    each = bench.add(f"CPU for watching one VM for {INTERVAL} s", [cost(own, idle, count)], "ms")
     names = [spec["name"] for spec in present[:PEER_COUNT]]
     # Each is monitored on the node that runs it; on the others, VirtualDomain's probe finds nothing.
     elements = [{"name": f"peer-{name}", "section": "resources", "xml": peer(name)} for name in names]
@@ -136,7 +136,7 @@ def main() -> None:
     top.add_argument("--count", type=int, default=200)
     count = top.parse_args().count
     bench = Bench("vms")
-    # Otherwise Pacemaker refuses to start that many virtual CPUs.
+    # Otherwise the cluster refuses to start that many virtual CPUs.
     ansible("playbooks/site.yml", "-e", f"libvirt_cpu_overcommit={count}")
     on_nodes(f"{HALTING} > /var/tmp/halting && mount --bind /var/tmp/halting {SEABIOS}")
     try:

@@ -165,7 +165,7 @@ first:
   - {what: the installed command, run: [command], paths: [tests/command]}
   - {what: the simulated vCenter, run: [vcenter], paths: [tests/vcenter]}
   - {what: tests against real servers, run: [test-servers], paths: [tests/servers]}
-  - {what: benchmarks that a suite runs, run: ["test-night:planners"], paths: ["benchmarks/{balance,_pairs,scheduler}.py"]}
+  - {what: benchmarks that a suite runs, run: ["test-night:planners"], paths: ["benchmarks/{balance,_pairs,_table,scheduler}.py"]}
   - what: what only unit tests check
     run: [lint, types, units]
     paths:

@@ -39,7 +39,7 @@ def context(purpose: ssl.Purpose, role: str) -> ssl.SSLContext:
 
 def listen(runs: int) -> None:
     """Print this node's name, and receive streams in the background. Each says its size, and where it goes."""
-    address = library("verbs.migrate.service").settings_for(socket.gethostname())["address"].strip("[]")
+    address = library("verbs.migrate.settings").settings_for(socket.gethostname())["address"].strip("[]")
     server = socket.create_server((address, PORT), family=socket.AF_INET6 if ":" in address else socket.AF_INET)
     server.settimeout(PATIENCE)
     print(socket.gethostname(), flush=True)
@@ -100,7 +100,7 @@ def migration_seconds(target: str, mebibytes: int, streams: int) -> float:
         both[0].createXML(XML.format(name=NAME, size=mebibytes + 2 * MARGIN))
         fill(mebibytes)
         record = library("verbs.migrate.journal").Record(NAME, target)
-        one = transfer.Transfer(record, library("verbs.migrate.service").settings_for(target) | {"streams": streams})
+        one = transfer.Transfer(record, library("verbs.migrate.settings").settings_for(target) | {"streams": streams})
         begin = time.monotonic()
         one.run()
         record.remove()
@@ -114,7 +114,7 @@ def migration_seconds(target: str, mebibytes: int, streams: int) -> float:
 
 def measure(runs: int, target: str, mebibytes: int, *streams: int) -> None:
     """Print the seconds of each run. The kinds take turns, so that a busy machine slows all of them."""
-    address = library("verbs.migrate.service").settings_for(target)["address"].strip("[]")
+    address = library("verbs.migrate.settings").settings_for(target)["address"].strip("[]")
     found: dict[object, list[float]] = {kind: [] for kind in (*STREAMS, *streams)}
     for _run in range(runs):
         for kind in STREAMS:

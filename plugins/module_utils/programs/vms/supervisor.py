@@ -168,6 +168,7 @@ class Supervisor:
         def work() -> None:
             self.machine.stop(name, guest, entry)
             self.note(name, None)
+            self.machine.say(f"{name} has stopped.")
 
         self.begin(name, work)
 
