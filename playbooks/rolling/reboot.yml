@@ -1,5 +1,5 @@
 ---
-# Pacemaker starts no VM on a drained node, but somebody may have started one that belongs to this node alone.
+# The cluster starts no VM on a drained node, but somebody may have started one that belongs to this node alone.
 - name: Check that the node is still empty
   # Check mode has moved nothing, and an upgrade also reboots storage VMs with this file.
   when: not ansible_check_mode and upgrade_system | default(inventory_hostname) == inventory_hostname

@@ -24,7 +24,7 @@ verbs:
     done: "{vms}: moved to {to}"
     questions:
       - {name: vms, title: VMs, type: vms, required: true}
-      - {name: to, title: Node, type: node, help: Pacemaker chooses one by default., instead: another node}
+      - {name: to, title: Node, type: node, help: The cluster chooses one by default., instead: another node}
       - {name: migrate_timeout, title: Timeout in seconds, type: integer, default: 3600, advanced: true}
       - &claimed
         name: cluster_lock

@@ -44,7 +44,7 @@ options:
     type: str
   nodes:
     description:
-      - Names of the nodes to ask for VMs that Pacemaker does not manage. The default is all nodes of a Pacemaker
+      - Names of the nodes to ask for VMs that are not highly available. The default is all nodes of a Pacemaker
         cluster.
     type: list
     elements: str

@@ -484,7 +484,7 @@ class ModuleDocFragment:
   pair: &pair
     description:
       - The two nodes that have the VM's disks, if any of them is in a mirrored pool. The VM only runs on these.
-      - A new VM starts on the first. From then on, the constraint follows the pool's records, and not this option.
+      - A new VM starts on the first. From then on, the pool's records decide, and not this option.
     type: list
     elements: str
   prefer: &prefer

@@ -17,7 +17,7 @@ description:
   - The plan keeps all rules for where VMs run, and leaves room for each failover that has room now.
   - A VM in a mirrored pool only migrates to its second node. With O(pools), the plan also moves copies, and evens out
     disk space and the memory that each node keeps free for a failover.
-  - Pacemaker is asked whether it would carry out exactly these migrations.
+  - The plan is checked with the rules that decide real migrations and failovers.
 extends_documentation_fragment: cairn.hci._attributes.info
 options:
   tolerance:

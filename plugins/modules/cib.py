@@ -66,11 +66,11 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Prevent VMs from running on node3
+- name: Keep the gateways for S3 and NFS off node3
   cairn.hci.cib:
     name: site-not-node3
     section: constraints
-    xml: <rsc_location id="site-not-node3" rsc-pattern="vm-.*" node="node3" score="-INFINITY"/>
+    xml: <rsc_location id="site-not-node3" rsc-pattern="service-.*" node="node3" score="-INFINITY"/>
 """
 
 RETURN = r"""
@@ -82,7 +82,7 @@ elements:
   sample:
     - name: site-not-node3
       section: constraints
-      xml: <rsc_location id="site-not-node3" node="node3" rsc-pattern="vm-.*" score="-INFINITY"></rsc_location>
+      xml: <rsc_location id="site-not-node3" node="node3" rsc-pattern="service-.*" score="-INFINITY"></rsc_location>
       state: present
       changed: true
 """

@@ -13,9 +13,9 @@ version_added: 0.1.0
 author: The cairn.hci authors (!UNKNOWN)
 description:
   - Moves all VMs off a node before maintenance, and back afterwards.
-  - Before a node is drained, the module reports everything that prevents it. It asks Pacemaker where the VMs would go,
-    Ceph whether it can do without the node, and libvirt which other domains run there.
-  - All changes are applied to Pacemaker as one patch. The module does not wait until the VMs have moved. Use
+  - Before a node is drained, the module reports everything that prevents it. It works out where the VMs would go,
+    and asks Ceph whether it can do without the node, and libvirt which other domains run there.
+  - A drained node goes into standby when it is empty. The module does not wait until the VMs have moved. Use
     M(cairn.hci.settle) for that.
   - Run the module on a node with Ceph's admin key, such as a monitor node.
 extends_documentation_fragment: [cairn.hci._attributes, cairn.hci._ceph]
@@ -60,7 +60,7 @@ options:
       state: *state
   leave_domains:
     description:
-      - Whether to drain a node even if it runs domains that Pacemaker does not manage. They are not moved, and stop
+      - Whether to drain a node even if it runs domains that are not highly available. They are not moved, and stop
         with the node.
     type: bool
     default: false

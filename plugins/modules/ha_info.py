@@ -13,10 +13,11 @@ version_added: 0.1.0
 author: The cairn.hci authors (!UNKNOWN)
 description:
   - Returns the nodes, resources and failures that Pacemaker reports, and stale locks on the disks of VMs.
+  - Each highly available VM is listed among the resources as C(vm-NAME), although Pacemaker does not know it.
 extends_documentation_fragment: [cairn.hci._attributes.info, cairn.hci._ceph]
 options:
   wait:
-    description: Seconds to wait until the cluster has a quorum, Pacemaker is idle, and the BMCs of online nodes answer.
+    description: Seconds to wait until the cluster has a quorum and is idle, and the BMCs of online nodes answer.
     type: int
     default: 0
   pool:
@@ -37,7 +38,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Wait until Pacemaker is idle
+- name: Wait until the cluster is idle
   cairn.hci.ha_info:
     wait: 60
   register: cluster
@@ -51,9 +52,10 @@ ha:
     - C(halted) says why C(ha_sleep) and C(ha_balance) migrate no more VMs, if that is so.
     - C(maintenance) is true if the whole cluster is in maintenance mode.
     - C(migrations) are the live migrations that wait or copy, with their progress. C(stuck) has a sentence for each VM
-      that Pacemaker wants to move, but whose migration has failed.
-    - C(notes) has a sentence for each VM that was moved or banned with C(crm_resource). C(held) has the reason
-      by VM.
+      that the cluster wants to move, but whose migration has failed.
+    - C(off) has the reason for each VM that should run and does not. C(stopped) is true after
+      C(playbooks/cluster_stop.yml).
+    - C(vms_known) is false if the store does not answer. The VMs are then missing.
     - C(last_fenced) has the time at which each node was last fenced, if it ever was since the cluster started.
     - C(fence_levels) has the fence devices of each node, level by level.
     - C(stale_locks) are locks on O(disks) that belong to a node other than the one that runs the VM.

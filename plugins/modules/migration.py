@@ -13,7 +13,7 @@ version_added: 0.1.0
 author: The cairn.hci authors (!UNKNOWN)
 description:
   - Moves any number of VMs to other nodes by live migration. A VM whose migration fails keeps running where it is.
-  - Before the first VM moves, the module asks Pacemaker where each one would go, and reports all migrations that are
+  - Before the first VM moves, the module works out where each one would go, and reports all migrations that are
     not possible.
   - The module does not wait for the migrations to finish. Use M(cairn.hci.settle) for that.
 extends_documentation_fragment: cairn.hci._attributes
@@ -22,7 +22,7 @@ options:
     description: Name of the VM.
     type: str
   to: &to
-    description: Name of the node to move it to. By default, Pacemaker chooses another node.
+    description: Name of the node to move it to. By default, the cluster chooses another node.
     type: str
   state: &state
     description: V(present) starts the migration. V(absent) cancels it, and the VM stays where it is.

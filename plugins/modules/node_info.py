@@ -178,11 +178,11 @@ node:
       C(volumes) and C(pci_devices) are those with which it starts next.
     - C(cpu_models) contains the CPU models that guests can have, or null if libvirt does not respond.
     - C(osd_error) describes what is wrong with O(osd_devices) or O(osd_db_devices). C(images) is null unless O(images)
-      is set. So is C(isolated_vms), the names of Pacemaker's VMs in isolated networks, whether they run or not,
+      is set. So is C(isolated_vms), the names of the cluster's VMs in isolated networks, whether they run or not,
       and C(bridge_vms), their names by bridge, and C(vm_sizes), their C(vcpus) and C(memory),
       and C(vm_volumes), the volumes that they need, and C(vm_records), the record of each VM,
       and C(vm_relocations), the C(stage) of each VM that moves from or to another cluster,
-      and C(vm_macs) and C(vm_hardware), the MAC addresses and the hardware version of each of Pacemaker's VMs, and
+      and C(vm_macs) and C(vm_hardware), the MAC addresses and the hardware version of each of the cluster's VMs, and
       C(image_hardware), the hardware version for which an image was made, if that is noted.
     - In C(osd_devices) and C(osd_db_devices), a device with a C(doubt) is used only if it is C(named) in full.
       C(other_paths) has the kernel's names of the same disk.

@@ -8,15 +8,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: settle
-short_description: Wait until Pacemaker has finished all pending actions
+short_description: Wait until the cluster has finished all pending actions
 version_added: 0.1.0
 author: The cairn.hci authors (!UNKNOWN)
 description:
-  - Waits until Pacemaker is idle and no VM migrates, for example after M(cairn.hci.cluster_node),
+  - Waits until Pacemaker is idle and no VM starts, stops or migrates, for example after M(cairn.hci.cluster_node),
     M(cairn.hci.migration) or M(cairn.hci.cib).
   - Displays the progress of live migrations, each VM that has moved, and each failure with its reason.
-  - Fails if a live migration has failed or was cancelled, if a VM that should be running is not when Pacemaker is idle,
-    or if Pacemaker takes longer than O(timeout).
+  - Fails if a live migration has failed or was cancelled, if a VM that should be running is not when the cluster is
+    idle, or if the cluster takes longer than O(timeout).
   - The action plugin of the same name calls the module every two seconds.
 extends_documentation_fragment: cairn.hci._attributes.info
 options:
@@ -61,8 +61,7 @@ options:
     version_added: 1.2.0
   live:
     description:
-      - Whether to fail if Pacemaker has restarted a VM that it was moving.
-      - It does so if a node is lost at that moment, or if the nodes have an older release of the collection.
+      - Whether to fail, too, if a VM has crashed or failed to start meanwhile.
     type: bool
     default: false
 seealso:
@@ -90,7 +89,7 @@ RETURN = r"""
 settled:
   description:
     - C(vms) contains the state and location of each VM. C(idle) is true if Pacemaker has no pending
-      actions, and no VM migrates; with O(vms) or O(nodes), if those are done.
+      actions, and no VM starts, stops or migrates; with O(vms) or O(nodes), if those are done.
     - C(migrations) contains the VMs that wait for their migration or are being copied. One that waits for another
       operation says so in C(waits). C(offline) lists the nodes that are not online.
     - C(missing) contains a sentence for each VM that should be running and is not. C(failures) contains

@@ -12,16 +12,16 @@ short_description: Manage highly available virtual machines
 version_added: 0.1.0
 author: The cairn.hci authors (!UNKNOWN)
 description:
-  - Creates, changes, starts, stops and removes any number of VMs that Pacemaker keeps running, with one
+  - Creates, changes, starts, stops and removes any number of VMs that the cluster keeps running, with one
     task on one node.
-  - The definition of a VM is stored in RADOS. Pacemaker runs the VM with the resource agent C(ocf:cairn:vm), which the
-    role C(cairn.hci.ha) installs.
+  - The definition of a VM is in the cluster's store, and so is the record that says which node has it. That node runs
+    it with the service C(cairn-migrate), which the role C(cairn.hci.ha) installs.
   - Options and live changes work as in M(cairn.hci.domain). Changes that can't be applied to a running VM take effect
     at its next start, and are returned in RV(vms[].restart_fields). Set O(restart) to allow a restart.
   - An existing libvirt domain with the same name is taken over without a restart.
   - If the processors of the nodes differ, VMs without a O(cpu_model) of their own start with the best CPU that all
     nodes of the same vendor can provide, so that they can move between them.
-  - List all VMs that share labels in the same task, because labels become constraints between them.
+  - List all VMs that share labels in the same task, because a label is a rule between them.
 extends_documentation_fragment:
   [cairn.hci._attributes, cairn.hci._ceph, cairn.hci._libvirt, cairn.hci._domain.vm]
 options:

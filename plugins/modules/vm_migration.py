@@ -31,7 +31,7 @@ options:
         type: str
         required: true
       to:
-        description: Name of the node to move it to. By default, Pacemaker chooses another node.
+        description: Name of the node to move it to. By default, the cluster chooses another node.
         type: str
   timeout:
     description:

@@ -13,7 +13,7 @@ version_added: 1.0.0
 author: The cairn.hci authors (!UNKNOWN)
 description:
   - Changes the power of any number of VMs with one task on one node, and nothing else of them.
-  - VMs that Pacemaker manages are started and stopped by Pacemaker, so that none runs twice. The others are domains of
+  - Highly available VMs are started and stopped by the cluster, so that none runs twice. The others are domains of
     one of O(nodes).
   - All guests are asked to shut down at once. Then the module waits until they are off.
   - It waits while another operation has a VM, such as a snapshot. V(powered_off) never waits, and V(stopped) ends a
@@ -43,7 +43,7 @@ options:
         required: true
       power: *power
   nodes:
-    description: Names of the nodes to ask for VMs that Pacemaker does not manage.
+    description: Names of the nodes to ask for VMs that are not highly available.
     type: list
     elements: str
     default: []
@@ -54,9 +54,9 @@ options:
     default: []
   shutdown_timeout:
     description:
-      - Seconds that a guest has to shut down if Pacemaker does not manage the VM. After that, the module fails, and the
+      - Seconds that a guest has to shut down if the VM is not highly available. After that, the module fails, and the
         VM keeps running.
-      - For the other VMs, Pacemaker knows this number. After that, it cuts the power, and the module warns.
+      - For the other VMs, the cluster knows this number. After that, it cuts the power, and the module warns.
     type: int
     default: 120
   step_since:

@@ -40,7 +40,7 @@ options:
     elements: str
     default: []
   shutdown_timeout:
-    description: Seconds that a guest has to shut down if Pacemaker does not manage the VM.
+    description: Seconds that a guest has to shut down if the VM is not highly available.
     type: int
     default: 120
 seealso:

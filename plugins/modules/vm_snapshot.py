@@ -55,7 +55,7 @@ options:
     description: Who takes the snapshots.
     type: str
   shutdown_timeout:
-    description: Seconds that a guest has to shut down before a rollback, if Pacemaker does not manage the VM.
+    description: Seconds that a guest has to shut down before a rollback, if the VM is not highly available.
     type: int
     default: 120
 seealso:

@@ -33,7 +33,7 @@ Sort = Annotated[
     str,
     typer.Option(help=f"By {', '.join(KEYS)}. A minus reverses it: -cpu.", autocompletion=lambda: list(KEYS)),
 ]
-Node = Annotated[str, typer.Option("--to", help="The default is Pacemaker's choice.", autocompletion=node_names)]
+Node = Annotated[str, typer.Option("--to", help="The default is the cluster's choice.", autocompletion=node_names)]
 
 
 @command(app, "list")

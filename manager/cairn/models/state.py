@@ -174,7 +174,7 @@ class Vm(BaseModel):
     nics: list[Nic] = []
     declared: bool = True  # the inventory has it
     groups: list[str] = []  # the inventory's, without "all" and "vms"
-    available: bool = True  # Pacemaker restarts it elsewhere
+    available: bool = True  # the cluster restarts it elsewhere
     waits: list[str] = []  # variables that take effect at its next start
     backup: datetime | None = None  # when the last good one was made
     elsewhere: str = ""  # the other cluster that it belongs to; this one only has copies of its disks

@@ -24,7 +24,7 @@ WORDS = {
     "absent": ("removed", "does not exist"),
     "rolled_back": ("rolled back to", "was not rolled back to"),
 }
-SHUTDOWN_HELP = f"For a VM that Pacemaker doesn't manage; by default {SHUTDOWN_TIMEOUT}."
+SHUTDOWN_HELP = f"For a VM that is not highly available; by default {SHUTDOWN_TIMEOUT}."
 
 
 def _change(context: Context, state: str, items: list[Object], shutdown_timeout: int = SHUTDOWN_TIMEOUT) -> Answer:

@@ -3,7 +3,7 @@ argument_specs:
   main:
     short_description: Restart virtual machines on other nodes when theirs fails
     description:
-      - Sets up a Pacemaker cluster, which fences a lost node and then restarts its VMs on the others.
+      - Sets up a Pacemaker cluster, which fences a lost node, and the service on each node that runs the VMs and restarts those of a lost one.
       - Set the variables on the group C(nodes). Those that describe one node (C(ha_bmc), C(ha_ups), C(ha_watchdog), C(ha_failure_domain), C(ha_witness),
         C(ha_node_id), C(ha_sleep)) can also be set on a host.
     options:
@@ -158,7 +158,7 @@ argument_specs:
         type: int
         default: 120
         description:
-          - Seconds in which a node must start the QEMU of a VM, from 60 to 300. Then Pacemaker tries another node. The guest's boot doesn't count.
+          - Seconds in which a node must start the QEMU of a VM, from 60 to 300. Otherwise the start has failed. The guest's boot doesn't count.
           - A live migration waits as long for the QEMU of its target. Increase it for very slow nodes.
       ha_storage_timeout:
         type: int

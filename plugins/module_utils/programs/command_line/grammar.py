@@ -158,7 +158,7 @@ def add_vms(top: Any) -> None:
             with_shutdown(own)
     own = with_timeout(verb_command(parent, "migrate", migrations.migrate), "migrate_timeout")
     own.add_argument("vms", nargs="+", metavar="VM")
-    own.add_argument("--to", metavar="NODE", help="The default is Pacemaker's choice.")
+    own.add_argument("--to", metavar="NODE", help="The default is the cluster's choice.")
     verb_command(parent, "cancel-migration", migrations.cancel_migration).add_argument("vms", nargs="+", metavar="VM")
 
 
