@@ -28,6 +28,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.table import 
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.view import RUNNING, reported
 from ansible_collections.cairn.hci.plugins.module_utils.programs.agent import roster
 from ansible_collections.cairn.hci.plugins.module_utils.programs.vms import service, verdicts
+from ansible_collections.cairn.hci.plugins.module_utils.programs.vms.machine import Machine
 
 from tests.lab.harness.basics import wait
 from tests.unit.etcd import Cluster
@@ -47,9 +48,9 @@ def members() -> Members:
     return members_without(NODES, NODES[len(NODES) - LOST.value :])
 
 
-def stand_in(node: str, names: Iterable[str], patch: pytest.MonkeyPatch) -> service.Machine:
+def stand_in(node: str, names: Iterable[str], patch: pytest.MonkeyPatch) -> Machine:
     """Return a machine that runs these guests, and touches nothing of this one."""
-    machine, pids = service.Machine(), count(1)
+    machine, pids = Machine(), count(1)
     guests = {name: roster.Guest(next(pids), "running", "", is_marked=False, is_defined=False) for name in names}
 
     def start(name: str, _entry: roster.Entry) -> str:
