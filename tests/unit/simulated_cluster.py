@@ -584,7 +584,7 @@ class Pacemaker:
                 node.online, node.unclean = False, True
                 cluster.later(cluster.about(4), partial(self.fence, node))
                 cluster.stir()
-            elif not node.online and node.is_linked and not (node.shutdown or (node.unclean and self.quorum)):
+            elif not node.online and node.is_linked and not (node.unclean and self.quorum):
                 cluster.log("is joined by", node.name)
                 node.online, node.unclean, node.unprobed = True, False, True
                 if node.joined != node.boots:
