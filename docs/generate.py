@@ -48,6 +48,7 @@ REPORTED = ("ceph_config", "ceph_mgr", "ceph_pool")
 PROMISE = "These keep working. If a release breaks one, its changelog has the upgrade step.\n"
 # The modules that the reference lists first, in this order.
 EVERYDAY = (
+    "wanted",
     *("vm", "vm_power", "vm_migration", "vm_snapshot", "vm_snapshot_info", "vm_backup", "vm_clone", "vm_rename"),
     *("vm_disk", "vm_export", "cluster_node", "cluster_node_info", "ha_info", "ceph_info", "node_info"),
 )

@@ -512,6 +512,7 @@ first:
   - {what: Grafana, run: ["test-manager:grafana"], paths: ["roles/monitoring/*/grafana*", "manager/cairn/server/{monitoring,web/pages}/grafana.py"]}
   - {what: the console, run: [console], paths: ["manager/cairn/server/{web,forward,peers}"]}
   - {what: the API, run: [test-api], paths: ["manager/cairn/{server/api,server/access,models}"]}
+  - {what: the wanted state, run: [test-wide], paths: [plugins/module_utils/engines/manager.py]}
   - {what: the command line, run: ["test-manager:manager"], paths: ["manager/cairn/{cli,client.py}"]}
   - what: the manager
     run: [test-day]

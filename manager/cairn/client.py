@@ -68,6 +68,7 @@ from cairn.models import (
     Occupant,
     Offer,
     Order,
+    Outcome,
     Parting,
     Place,
     Power,
@@ -96,6 +97,7 @@ from cairn.models import (
     Verb,
     Vm,
     VmDetails,
+    Wanted,
 )
 
 T = TypeVar("T")
@@ -298,6 +300,10 @@ class Cairn:
     def propose(self, *edits: Edit, title: str = "") -> Change:
         """Propose a change of the inventory. Nothing happens yet."""
         return self._send(Change, "changes", Proposal(edits=list(edits), title=title))
+
+    def establish(self, wanted: Wanted, *, check: bool = False) -> Outcome:
+        """Begin to make VMs and networks as they are wanted, by one change; with `check`, only propose that."""
+        return self._send(Outcome, "wanted", wanted, params={"check": check}, timeout=2 * TIMEOUT)
 
     def apply(self, change: str) -> Run:
         """Write a change to the inventory, and start the run that applies it."""

@@ -41,6 +41,12 @@ class Conflict(Refused):
     status = 409
 
 
+class Stale(Refused):
+    """An object no longer has the ETag that the request depends on."""
+
+    status = 412
+
+
 class TooLarge(Refused):
     """An upload beyond the limit, or beyond the free space."""
 

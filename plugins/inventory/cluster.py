@@ -62,16 +62,14 @@ keyed_groups:
   - {key: cairn.nics | map(attribute='network'), prefix: network}
 """
 
-import json
 from collections.abc import Iterator
-from ssl import SSLCertVerificationError
 from typing import Any
-from urllib.error import HTTPError
 
 from ansible.errors import AnsibleParserError
-from ansible.module_utils.urls import open_url
 from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructable
 
+from ..module_utils.base.resource import ResourceError
+from ..module_utils.engines.manager import Manager
 from ..plugin_utils.read.way import THROUGH_NODES
 
 NAMES = tuple(f"cluster.{extension}" for extension in ("yml", "yaml"))
@@ -116,22 +114,10 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
 
     def fetch(self) -> dict[str, Any]:
         """Ask the manager."""
-        url = self.get_option("url").rstrip("/")
-        headers = {"Authorization": f"Bearer {self.get_option('token')}"}
         try:
-            answer = open_url(f"{url}/api/v1/state", headers=headers, ca_path=self.get_option("ca"), timeout=30)
-            return dict(json.load(answer))
-        except HTTPError as error:
-            refused = error.code in (401, 403)
-            reason = "refuses the token; set a valid one" if refused else f"answers with an error: {error}"
-        except OSError as error:
-            cause = getattr(error, "reason", error)
-            reason = f"does not answer: {getattr(cause, 'strerror', None) or cause}"
-            if isinstance(cause, SSLCertVerificationError):
-                reason = f"has a certificate that can't be verified ({cause.verify_message}); set ca"
-        except ValueError:
-            reason = "is not the address of a manager; correct url"
-        raise AnsibleParserError(f"{url} {reason}.")
+            return Manager(*map(self.get_option, ("url", "token", "ca"))).ask("GET", "state")
+        except ResourceError as error:
+            raise AnsibleParserError(str(error)) from None
 
     def add(self, kind: str, host: dict[str, Any]) -> None:
         """Add one host with its groups and variables."""

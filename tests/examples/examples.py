@@ -75,6 +75,7 @@ LACKING = {
     "vm_backup": "a repository for backups",
     "vm_disk": "a second pool",
     "vm_snapshot": "the snapshot to roll back to, which check mode doesn't take",
+    "wanted": "the example's manager and token",
 }
 
 

@@ -12,7 +12,7 @@ from typing import Annotated
 import typer
 
 from cairn import __version__
-from cairn.cli import alerts, changes, clusters, images, login, network, node, trash, verbs, vm, vmware
+from cairn.cli import alerts, changes, clusters, images, login, network, node, trash, verbs, vm, vmware, wanted
 from cairn.cli.audit import audit
 from cairn.cli.bootstrap import bootstrap
 from cairn.cli.command import explain
@@ -56,6 +56,7 @@ def build(words: list[str]) -> typer.Typer:
     app.add_typer(network.app, name="network")
     node.add_to(app)
     changes.add_to(app)
+    wanted.add_to(app)
     app.command()(audit)
     app.add_typer(alerts.app, name="alerts")
     app.add_typer(clusters.app, name="cluster")

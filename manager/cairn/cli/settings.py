@@ -33,10 +33,11 @@ def read(settings: list[str]) -> dict[str, Any]:
     """Read settings as YAML, like the inventory. An empty value returns to the default."""
     if wrong := [text for text in settings if "=" not in text]:
         raise Refused(f"{wrong[0]}: write SETTING=VALUE, for example vm_memory=8GiB.")
-    return {name: _value(name, text) for name, _other, text in (setting.partition("=") for setting in settings)}
+    return {name: parse(name, text) for name, _other, text in (setting.partition("=") for setting in settings)}
 
 
-def _value(name: str, text: str) -> Any:
+def parse(name: str, text: str) -> Any:
+    """Return the value of a setting, or of a file."""
     try:
         check_yaml(yaml.parse(text, Loader))
         value = yaml.load(text, Loader)

@@ -6,7 +6,7 @@ inventory's variables.
 
 from __future__ import annotations
 
-from cairn.models import changes, clusters, hardware, history, images, networks, people, problems, runs, state
+from cairn.models import changes, clusters, hardware, history, images, networks, people, problems, runs, state, wanted
 
 Acceptance = changes.Acceptance
 Change = changes.Change
@@ -132,3 +132,12 @@ StoredImage = state.StoredImage
 Vm = state.Vm
 VmDetails = state.VmDetails
 VmState = state.VmState
+
+Difference = wanted.Difference
+Fate = wanted.Fate
+NetworkWish = wanted.NetworkWish
+Outcome = wanted.Outcome
+VmWish = wanted.VmWish
+Wanted = wanted.Wanted
+WantedNetwork = wanted.WantedNetwork
+WantedVm = wanted.WantedVm

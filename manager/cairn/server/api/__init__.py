@@ -19,6 +19,7 @@ from cairn.server.api import (
     runs,
     shells,
     streams,
+    wanted,
 )
 
 ERRORS = {
@@ -37,3 +38,4 @@ router = APIRouter(
 )
 for part in (live, nodes, shells, alerts, inventory, guests, networks, quotas, runs, streams, people, audit, clusters):
     router.include_router(part.router)
+router.include_router(wanted.router)

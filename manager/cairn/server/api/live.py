@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Annotated
 
-from fastapi import APIRouter, Query
+from fastapi import APIRouter, Query, Response
 
 from cairn.errors import Missing
 from cairn.models import (
@@ -28,6 +28,7 @@ from cairn.models import (
 from cairn.server.access import CurrentUser, check_role, declared_for, state_for
 from cairn.server.access.scope import no_vm
 from cairn.server.api.common import NodeName, VmName
+from cairn.server.changes.wanted import VM, etag
 from cairn.server.declaration import declaration
 from cairn.server.manager import Parts
 
@@ -82,12 +83,14 @@ def vms(parts: Parts, user: CurrentUser) -> list[Vm]:
 
 
 @router.get("/vms/{vm}")
-def details(vm: VmName, parts: Parts, user: CurrentUser) -> VmDetails:
-    """Return a VM as it is, and as the inventory declares it."""
+def details(vm: VmName, parts: Parts, user: CurrentUser, response: Response) -> VmDetails:
+    """Return a VM as it is, and as the inventory declares it. The ETag is that of the declaration."""
     declared = declared_for(user, parts.inventory.declared())
     live = next((each for each in parts.cluster.state().vms if each.name == vm), None)
     if not live and vm not in declared.vms:
         raise Missing(no_vm(user, vm, [*declared.vms, *(each.name for each in parts.cluster.state().vms)]))
+    if vm in declared.vms:
+        response.headers["ETag"] = etag(declared, VM, vm)
     known = declared.settings(vm) if vm in declared.vms else []
     settings = {each.name: declared.lean(each.name, each.value) for each in known if not each.default}
     return VmDetails(
@@ -106,7 +109,7 @@ def declare(vm: VmName, parts: Parts, user: CurrentUser) -> Offer:
 @router.get("/vms/{vm}/places")
 def places(vm: VmName, parts: Parts, user: CurrentUser) -> list[Place]:
     """Return on which nodes a VM may run, and why not on the others."""
-    details(vm, parts, user)
+    details(vm, parts, user, Response())
     return parts.cluster.places(vm)
 
 

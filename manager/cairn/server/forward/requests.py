@@ -19,8 +19,8 @@ from cairn.server.forward.markup import rewritten
 from cairn.server.forward.passage import ROUTE, Enter, Passage
 from cairn.server.peers.addresses import below
 
-SENT = ("accept", "content-type", "hx-request")
-RETURNED = ("allow", "hx-reswap", "hx-retarget")
+SENT = ("accept", "content-type", "hx-request", "if-match", "if-none-match")
+RETURNED = ("allow", "etag", "hx-reswap", "hx-retarget")
 LEADING_ON = ("location", "hx-redirect")
 # Nothing that a browser would run. All else is a file to save.
 KINDS = ("application/json", "text/plain", "image/png", "image/svg+xml")

@@ -106,7 +106,8 @@ class Draft:
 
     def _differ(self, name: str, one: object, other: object) -> bool:
         """Whether two values of a setting mean something else; 4 and "4" are the same."""
-        return str(self.after.lean(name, one)) != str(self.after.lean(name, other))
+        one, other = self.after.lean(name, one), self.after.lean(name, other)
+        return one != other and str(one) != str(other)
 
 
 def understood(edit: Edit) -> Edit:
