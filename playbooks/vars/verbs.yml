@@ -93,7 +93,7 @@ verbs:
     title: Roll back to a snapshot
     playbook: vm/rollback.yml
     play: Roll a VM back
-    check: one_snapshot
+    check: rollback
     help: Shuts the VM down, returns all its disks to the snapshot, and starts it again. A new snapshot keeps the present state.
     page: vms/snapshots
     about: vm

@@ -18,7 +18,7 @@
   hosts: "{{ query('cairn.hci.decided', '_asked.speaker') }}"
   gather_facts: false
   vars:
-    clone_keys: "{{ hostvars[vm] | default({}) | select('match', '(vm_(?!images$|flavours$|wait$)|ansible_(host|user)$)') }}"
+    clone_keys: "{{ hostvars[vm] | default({}) | select('match', '(vm_(?!images$|flavours$|wait$|notes$)|ansible_(host|user)$)') }}"
   tasks:
     - name: Choose the variables of the new VM
       ansible.builtin.set_fact:

@@ -4,7 +4,7 @@
 - name: Get the state of the nodes
   ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
-    _verb: one_snapshot
+    _verb: rollback
     need_images: "{{ storage_pools | default(none) is mapping }}"
     need_lock: false # The VM is claimed instead.
     need_pacemaker: "{{ ha_enabled | default(true) }}"

@@ -30,8 +30,8 @@ from ..plugin_utils.vm.steps import Steps, limited, without
 OLD = {"vm_from", "vm_images", "vm_reuse_disks"}
 # Two VMs can't share them.
 UNIQUE = ("address", "floating", "gateway", "mac")
-# With the labels, a copy could push the original's partners off their nodes.
-OWN = ("ansible_host", "vm_pci_devices", "vm_usb_devices", "vm_apart", "vm_together")
+# With the labels, a copy could push the original's partners off their nodes. Nobody has asked to protect it.
+OWN = ("ansible_host", "vm_pci_devices", "vm_usb_devices", "vm_apart", "vm_together", "vm_protected")
 # For PRIVATE: what a playbook prints is in logs and in the console's history.
 INSTEAD = "not shown, because it may contain passwords: copy it from the old inventory"
 

@@ -37,6 +37,8 @@ def read(settings: list[str]) -> dict[str, Any]:
 
 
 def _value(name: str, text: str) -> Any:
+    if name == "vm_notes":  # Prose is rarely valid YAML.
+        return text or None
     try:
         check_yaml(yaml.parse(text, Loader))
         value = yaml.load(text, Loader)

@@ -115,6 +115,8 @@ class Inventory:
     leases: LeasePlan | None = None
     others: dict[str, Machine] = field(default_factory=dict)
     quota_vms: dict[str, Collection[str]] = field(default_factory=dict)
+    # The groups of each host.
+    groups: dict[str, list[str]] = field(default_factory=dict)
     # The lost volumes that this run was asked to replace, such as web1.disk1; with `new_manager`, the manager's.
     empty_disks: frozenset[str] = frozenset()
     new_manager: bool = False

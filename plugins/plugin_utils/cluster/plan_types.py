@@ -340,6 +340,7 @@ class VmParts(ProtectedParts):
     pairs: dict[str, list[str]]  # the two nodes of each VM with disks in a mirrored pool, its holder first
     new_pairs: list[Object]  # options of vm_pair for those that have no volumes in such a pool yet
     records: list[Object]  # options of vm_record
+    labels: list[Object]  # options of vm_labels
     out_of_reach: list[str]  # VMs that are left alone, such as those whose disks may be in a silent pool
     moved_away: list[str]  # VMs that have moved to another cluster, and have left the inventory since
     storage_vms: dict[str, StorageVmPlan]  # by name

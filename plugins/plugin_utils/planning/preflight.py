@@ -36,7 +36,7 @@ from ..services import checks as services
 from ..storage import growth, kinds, settings
 from ..storage.osds import plan_osds
 from ..storage.pairs import Pairs
-from ..vm import backup, hardware, identity, mirror, relocation, storage_vms
+from ..vm import backup, hardware, identity, labels, mirror, relocation, storage_vms
 from ..vm import options as vm_options
 from ..vm.candidates import nodes_of_others
 from ..vm.disks import known_images, needed_images, wanted_images
@@ -120,6 +120,7 @@ def declared(
         new_manager=options.new_manager,
         restoring=options.restoring,
         unfinished=options.unfinished,
+        groups=labels.groups_by_host(groups),
     )
     hosts.check_places(groups)
     inventory.quota_vms = quotas.read(inventory, groups, problems)
@@ -181,6 +182,7 @@ def check(inventory: Inventory, options: Options, problems: Problems, fetch: Fet
     among = vm_options.check(inventory, VmNetworks(inventory), problems, problems.hosts())
     hardware.check(inventory, problems)
     identity.check(inventory, problems)
+    labels.check(inventory, problems)
     guest_networks.check(inventory, problems)
     services.check(inventory, problems, upgrading=options.upgrading)
     firewall.check(inventory, problems)

@@ -29,6 +29,8 @@ _PLAIN = {str, int, float, bool, type(None)}
 _TEMPLATE = re.compile(r"\{[{%#]")
 # Templates ask whether a host has these, and omit would count as an address there.
 _ADDRESSES = ("ansible_host", "ansible_ssh_host")
+# People's own text, which may look like a template.
+_TEXTS = ("vm_notes",)
 # What Ansible and our roles add. Some of it grows with the cluster.
 _NOT_WRITTEN = ("_", "cairn_", "ansible_facts", "groups", "hostvars", "vars")
 
@@ -74,6 +76,8 @@ def leaves(name: str, value: Any) -> Iterator[Any]:
 
 def templates(name: str, value: Any) -> list[str]:
     """The templates in a variable. An encrypted text stands as an empty one: it needs the templar, too."""
+    if name in _TEXTS and isinstance(value, str):
+        return []
     single = isinstance(value, (str, int))
     found = [one for one in ([value] if single else leaves(name, value)) if isinstance(one, (str, EncryptedString))]
     return [one if isinstance(one, str) else "" for one in found if not isinstance(one, str) or _TEMPLATE.search(one)]

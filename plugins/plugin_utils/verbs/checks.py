@@ -49,6 +49,7 @@ CHECKS: dict[str, Callable[[Run], Object | None]] = {
     "backup": vms.backup,
     "snapshot": vms.snapshot,
     "one_snapshot": vms.one_snapshot,
+    "rollback": vms.rollback,
     "migrate": vms.migrate,
     "cancel_migration": vms.cancel_migration,
     "pair": copies.pair,

@@ -15,7 +15,8 @@ from typing import Any
 from ansible.module_utils.common.text.formatters import bytes_to_human
 
 from ...module_utils.base.resource import Object
-from .run import Run
+from ...module_utils.cluster.operations import labels
+from .run import Run, is_true
 from .start import refuse_without_ceph
 
 NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
@@ -51,6 +52,18 @@ export = _given(
     "vm",
     "to",
 )
+
+
+def _check_not_protected(run: Run, vm: str, what: str) -> None:
+    """The nodes refuse it, too, once a run has told them."""
+    if is_true(run.of(vm, "vm_protected")):
+        run.refuse("protected", labels.refusal(vm, what), vm, "vm_protected")
+
+
+def rollback(run: Run) -> None:
+    """Check that a snapshot is given, of a VM that is not protected."""
+    one_snapshot(run)
+    _check_not_protected(run, run.text("vm"), labels.ROLLED_BACK)
 
 
 def second_cluster(run: Run) -> None:
@@ -144,6 +157,7 @@ def restore(run: Run) -> Object:
         text = "there are no backups; set backup_repository and backup_password, and run site.yml."
         run.refuse("no_backups", f"Nothing was changed, because {text}", field="backup_repository")
     _check_not_absent(run, name)
+    _check_not_protected(run, over, labels.REPLACED)
     return {"vm": vm, "name": name, "known": known, "connected": connected}
 
 

@@ -19,7 +19,7 @@ from ..cluster.inventory import Inventory, Machine, first_pool, homes
 from ..cluster.networks import VmNetworks
 from ..cluster.plan_types import ProtectedParts, StorageVmPlan, VmParts, VmSummary
 from ..ha.plan import protected
-from . import cloud_init, copies, guest, past, relocation, secure_boot, storage_vms
+from . import cloud_init, copies, guest, labels, past, relocation, secure_boot, storage_vms
 from . import options as vm_options
 from .disks import (
     disk_exists,
@@ -137,6 +137,7 @@ class VmPlan:
             "new_pairs": [pair for vm in ours for pair in self.new_pairs(vm)],
             "out_of_reach": out_of_reach(self.inventory),
             "records": [one for vm in (*present, *lost) for one in self.record(vm)],
+            "labels": labels.changes(present, self.inventory),
             "moved_away": relocation.undeclared(self.inventory),
             "storage_vms": {vm.name: self.storage_vm(vm) for vm in storage},
             "vms": {vm.name: self.summary(vm) for vm in (*storage, *present, *absent)},

@@ -24,7 +24,7 @@ DISKS, LOCAL_DISKS, SEEDS, CLUSTER, NODE, REMOVE, LOCAL_REMOVE = STAGES
 # These run on each node, and the others on the speaker. The local ones are for the VMs whose disks a node holds.
 ON_EACH_NODE = (LOCAL_DISKS, NODE, LOCAL_REMOVE)
 # The parts of the plan that list VMs, and those that list their images.
-OF_VMS = ("identities", "identities_absent", "new_pairs", "restores", "moves", "clones", "records")
+OF_VMS = ("identities", "identities_absent", "new_pairs", "restores", "moves", "clones", "records", "labels")
 OF_IMAGES = ("disks", "seeds", "disks_absent", "disks_in_use", "seeds_absent")
 SHARING = ("apart", "together")
 # The codes of the problems that only say whether a VM runs.
@@ -110,6 +110,7 @@ class Steps:
 
     def _cluster(self, node: str) -> Iterator[tuple[str, Object]]:
         yield "vm_record", {"vms": self.plan["records"]}
+        yield "vm_labels", {"vms": self.plan["labels"]}
         if (ha := self.plan["ha"]) is not None:
             vms = [*self.plan["ha_vms"], *({"name": name, "state": "absent"} for name in self.plan["ha_released"])]
             # The processor of a witness must not limit the VMs'.

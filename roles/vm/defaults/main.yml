@@ -19,6 +19,9 @@ vm_disks: []
 vm_nics: []
 vm_user_data: {}
 vm_state: present
+vm_tags: []
+vm_notes: ""
+vm_protected: false
 vm_power: running
 vm_ha: true
 vm_priority: 0

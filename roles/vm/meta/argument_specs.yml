@@ -248,6 +248,24 @@ argument_specs:
         choices: [present, absent]
         default: present
         description: Whether the VM exists. V(absent) shuts it down and removes its definition, but keeps its disks unless O(vm_delete_disks) is set.
+      vm_tags:
+        type: list
+        elements: str
+        default: []
+        version_added: 2.0.0
+        description:
+          - Words by which lists, commands and the dynamic inventory select the VM. They change nothing about the VM itself.
+          - A tag has up to 64 letters, digits and the signs C(_.+-=:/), and begins with a letter, a digit or C(_).
+      vm_notes:
+        type: str
+        default: ""
+        version_added: 2.0.0
+        description: Free text of up to 8,192 characters, for everybody who may see the VM. It is never a template or markup.
+      vm_protected:
+        type: bool
+        default: false
+        version_added: 2.0.0
+        description: Whether to refuse a removal of the VM, a rollback, and a restore over it. Switch it off in a run of its own before you do one of these.
       vm_power:
         type: str
         choices: [running, stopped, paused]

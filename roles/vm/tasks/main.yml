@@ -31,7 +31,7 @@
   delegate_to: "{{ cairn_plan.speaker }}"
   run_once: true
   register: _vm_cluster
-  when: (cairn_plan.ha is not none or cairn_plan.records | length > 0) and _vm_changes
+  when: (cairn_plan.ha is not none or cairn_plan.records | length > 0 or cairn_plan.labels | length > 0) and _vm_changes
 
 - name: Show where new VMs run, and why
   ansible.builtin.debug:

@@ -125,7 +125,7 @@ class Changes:
     def let_go(self, vm: str, user: User) -> None:
         """Remove the lines of a VM that has moved to another cluster."""
         edit = Edit(host=vm, remove=True, settings={"vm_delete_disks": False})
-        record = self.drafts.edit([edit], user, f"{vm}: moved to another cluster")
+        record = self.drafts.edit([edit], user, f"{vm}: moved to another cluster", moved=True)
         self.apply(self.history.save(record.model_copy(update={"moved": True})).id, user)
 
     def _how(self, record: Record) -> tuple[str, dict[str, Any], dict[str, Any]]:

@@ -23,6 +23,7 @@ from cairn.server.inventory.inventory import Draft
 from cairn.server.inventory.naming import with_names
 from cairn.server.inventory.networks.edits import rebased, removal
 from cairn.server.inventory.networks.words import foretell
+from cairn.server.inventory.protection import check_removals
 from cairn.server.inventory.revert import merge, opposite
 from cairn.server.inventory.words import coming_back, image_effects, renaming_effects, title_of
 
@@ -57,11 +58,21 @@ class Drafts:
         # The same for the trash.
         self.trash: Callable[[], Collection[str]] = tuple
 
-    def edit(self, edits: Sequence[Edit], user: User, title: str | None = None, base: str | None = None) -> Record:
-        """Return the change that makes some edits."""
+    def edit(
+        self,
+        edits: Sequence[Edit],
+        user: User,
+        title: str | None = None,
+        base: str | None = None,
+        *,
+        moved: bool = False,
+    ) -> Record:
+        """Return the change that makes some edits. A VM that has `moved` to another cluster is protected there."""
         if any(edit.new_name for edit in edits):
             return self._rename(edits, user, title, base)
         draft = self.inventory.draft(edits, base)
+        if not moved:
+            check_removals(draft.edits, draft.before, draft.after)
         stored, known = self.stored() or (), [edit.host for edit in draft.edits if edit.host in draft.before.vms]
         known += [edit.host for edit in draft.edits if edit.new and draft.after.vms.get(edit.host, {}).get(REUSE)]
         back = [image for image in disks.leaving(draft.after, draft.before, known, stored) if image in stored]
@@ -83,7 +94,8 @@ class Drafts:
         else:
             before, now = (self.inventory.declared(commit) for commit in (record.base, head))
             same = not any(differs(host, before, now) for host in hosts_of(record))
-            new = self.edit(rebased(record.edits, before, now), user, record.title if same else None, head)
+            title = record.title if same else None
+            new = self.edit(rebased(record.edits, before, now), user, title, head, moved=record.moved)
         return new.model_copy(update={name: getattr(record, name) for name in KEPT})
 
     def _record(self, draft: Draft, title: str | None, user: User, *, pushed: bool = False) -> Record:
@@ -182,6 +194,7 @@ class Drafts:
         if taken := [edit.host for edit in record.edits if edit.remove and edit.host in now.vms]:
             raise Conflict(f"There is another {taken[0]} now, so this one can't come back; rename that one first.")
         draft = self._push_back(record) if record.pushed else self._edits_back(record, user)
+        check_removals(draft.edits, draft.before, draft.after)
         there, lost = self._images(record, draft, begun=begun)
         # What can still come back does, unless that is all: then people don't want it.
         trash = self.trash() if empty_disks else lost

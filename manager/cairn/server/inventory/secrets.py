@@ -23,6 +23,8 @@ NAME = re.compile(
 ENDINGS = r"(?:pass(?:word|wd|phrase)?|secret|token|private_key|api_key)s?"
 COMMENT = re.compile(r"(^|\s)#.*")
 VAULT = "$ANSIBLE_VAULT"
+# Written for all who see the VM, with its links as they are.
+NOTES = "vm_notes"
 
 
 class Secrets:
@@ -46,7 +48,7 @@ class Secrets:
             return {
                 name: HIDDEN if self.is_secret(name) and item not in NOTHING else self.hide(item)
                 for name, item in value.items()
-            }
+            } | ({NOTES: value[NOTES]} if isinstance(value.get(NOTES), str) else {})
         if isinstance(value, str):
             return hide_logins(value)
         return [self.hide(item) for item in value] if isinstance(value, list) else value

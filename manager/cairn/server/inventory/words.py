@@ -6,6 +6,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.labels import TAG
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.labels import VARIABLES as LABELS
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.positions import disk_names
 
 from cairn.models import Edit, Effect, EffectCode, Restart
@@ -71,8 +73,8 @@ def phrase(name: str, old: Any, new: Any, known: Sequence[str] = ()) -> str:
     """Return how a setting changes; empty if it doesn't. `known` are disks that exist already."""
     if old == new:
         return ""
-    if name == "vm_power":
-        return POWER.get(new, str(new))
+    if name == "vm_power" or name in LABELS:
+        return _label(name, old, new) if name in LABELS else POWER.get(new, str(new))
     if name == "vm_disks" and isinstance(old, list) and isinstance(new, list):
         return some(list(_disks(old, new, known))) or "disks"
     if name in ENTRIES and isinstance(old or {}, dict) and isinstance(new or {}, dict):
@@ -80,6 +82,17 @@ def phrase(name: str, old: Any, new: Any, known: Sequence[str] = ()) -> str:
     if any(isinstance(value, list | dict) or value == HIDDEN for value in (old, new)):
         return _word(name)
     return f"{_word(name)} {arrow(old, new)}"
+
+
+def _label(name: str, old: Any, new: Any) -> str:
+    """Return how tags, notes or protection change. Notes are too long for a title."""
+    if name == "vm_protected":
+        return "protected" if new else "no longer protected"
+    if name == "vm_notes":
+        return "notes changed" if new else "notes removed"
+    had, has = ({*map(str, tags)} if isinstance(tags, list) else set() for tags in (old, new))
+    parts = {"tagged": sorted(has - had), "untagged": sorted(had - has)}
+    return ", ".join(f"{word} {some(filter(TAG.fullmatch, tags))}" for word, tags in parts.items() if tags) or "tags"
 
 
 def _disks(old: Sequence[Mapping[str, Any]], new: Sequence[Mapping[str, Any]], known: Sequence[str]) -> Iterable[str]:

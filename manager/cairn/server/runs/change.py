@@ -27,7 +27,7 @@ from cairn.server.runs.task import Failed, Task, Uncertain, checked
 
 MODULES = (
     *("cloud_init_seed", "domain", "node_image", "node_info", "rbd_image", "rbd_image_info", "rbd_trash"),
-    *("vm", "vm_clone", "vm_disk", "vm_identity", "vm_record", "vm_rename", "vm_steps"),
+    *("vm", "vm_clone", "vm_disk", "vm_identity", "vm_labels", "vm_record", "vm_rename", "vm_steps"),
 )
 TITLES = {
     steps.DISKS: "Prepare the disks and seeds",

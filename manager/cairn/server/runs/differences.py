@@ -87,7 +87,7 @@ def differences(diff: Any, module: str) -> Iterator[Effect]:
         if not isinstance(part, Mapping):
             continue
         own = part.get("module", module)
-        if own in ("vm_identity", "vm_record"):  # They only repeat what happens to the VM.
+        if own in ("vm_identity", "vm_labels", "vm_record"):  # They only repeat what happens to the VM.
             continue
         # A base image in a node's files is named like one in Ceph.
         is_file = own == "node_image"

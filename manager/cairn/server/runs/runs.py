@@ -21,6 +21,7 @@ from cairn.server.audit import AuditLog
 from cairn.server.background import Background
 from cairn.server.inventory.findings import Quoted
 from cairn.server.inventory.git import GitError
+from cairn.server.inventory.protection import OVERWRITING, check_overwriting
 from cairn.server.inventory.withdrawal import without
 from cairn.server.runs import upkeep
 from cairn.server.runs.active import Active
@@ -120,6 +121,8 @@ class Runs(Background):
     def start(self, verb: str, answers: dict[str, Any], user: User, **about: Unpack[About]) -> Run:
         """Start a run, or queue it. Raise Refused if an answer is wrong."""
         chosen, variables = self.catalogue.verb(verb), self.catalogue.answers(verb, answers)
+        if verb in OVERWRITING:
+            check_overwriting(self.inventory.declared(), verb, variables)
         hidden = {question.name for question in chosen.questions if question.type == "secret"}
         now, check = datetime.now(UTC), about.get("check", False)
         run = Run(

@@ -104,7 +104,7 @@ class Field:
     """A question about one variable."""
 
     name: str
-    # text, integer, size, bool, choice or yaml; a list with commas, of names or of lines;
+    # text, integer, size, bool, choice, prose or yaml; a list with commas, of names or of lines;
     # slots: a list with a choice for each place; numbers: one for each of the options
     type: str
     label: str
@@ -204,7 +204,8 @@ class Field:
             return [part.strip() for part in parts if part.strip()]
         if self.type == "yaml":
             return self._yaml(text)
-        return text == "yes" if self.type == "bool" else text
+        # A browser sends each line break as CR LF.
+        return text == "yes" if self.type == "bool" else text.replace("\r\n", "\n")
 
     def _yaml(self, text: str) -> Any:
         try:
@@ -243,7 +244,7 @@ def field_of(name: str, spec: Mapping[str, Any]) -> Field:
 
 def _for_a_form(one: Field, key: str) -> Field:
     """Return a field of a VM with the help of `wording`, and in a shape that needs no YAML if there is one."""
-    kind = one.type
+    kind = "prose" if key == "vm_notes" else one.type
     if kind == "list":
         kind = "lines" if key == "vm_ssh_keys" else "names"
     elif one.options and all(option.type == "integer" for option in one.options.values()):

@@ -20,7 +20,7 @@ from typing import cast
 
 from ...engines.store.interface import Store
 from . import records
-from .records import DECLARED, Record
+from .records import DECLARED, LABELS, Record
 
 # The note of a disk that has the passport of its VM.
 NOTE = "cairn.identity"
@@ -69,7 +69,7 @@ def of(store: Store, name: str) -> Record:
 
 def _replace(there: dict[str, Record], name: str, record: Record) -> None:
     """Replace all that a record says about the identity."""
-    kept = ("work", *(DECLARED if record else ()))
+    kept = ("work", *(DECLARED + LABELS if record else ()))
     there[name] = cast("Record", {key: value for key, value in there[name].items() if key in kept}) | record
 
 

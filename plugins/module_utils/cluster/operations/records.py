@@ -22,6 +22,8 @@ TABLE = "cairn.records"
 FORMAT = "record"
 # The fields that say what the inventory has given a VM.
 DECLARED = ("disks", "detached", "addresses")
+# And those that say how it is labelled there.
+LABELS = ("tags", "groups", "protected")
 
 
 class Record(TypedDict, total=False):
@@ -48,6 +50,11 @@ class Record(TypedDict, total=False):
     detached: list[str]
     # Those that the inventory has given it. They stay taken if it leaves the inventory.
     addresses: list[str]
+
+    # vm_tags, its groups and vm_protected, unless they are empty; see labels.py.
+    tags: list[str]
+    groups: list[str]
+    protected: bool
 
 
 def read(store: Store, names: Collection[str] | None = None) -> dict[str, Record]:

@@ -21,6 +21,8 @@ from ...engines.store.interface import Store
 
 TABLE = "cairn.stamps"
 SETTINGS, POWER = "settings", "power"
+# Tags, groups and protection change by themselves, and must not keep an older run from the other settings.
+LABELS = "labels"
 # A stamp beside that of the power: the same wish has it if it leaves the VM on.
 ON = "on"
 # A stamp that lies further in the future comes from a wrong clock, and would keep all runs away.

@@ -15,7 +15,7 @@ from datetime import UTC, datetime
 from ...base.command import run
 from ...base.resource import Change, Object, ResourceError, create
 from ...base.units import format_size, parse_size
-from ...cluster.operations import identities, work
+from ...cluster.operations import identities, labels, work
 from ...cluster.operations.claiming import ClaimsChanged
 from ...cluster.operations.claims import confirm
 from ...cluster.operations.conflicts import Operation
@@ -174,6 +174,8 @@ class RestoredVms(ClaimsChanged, StorageResource):
         if not hasattr(self, "restic"):
             # In check mode, before the programs for backups are installed.
             return {"name": wanted["name"], "vm": source, "backup": wanted["point"], "over": wanted["over"]}
+        if wanted["over"]:
+            labels.refuse_protected(self.storage.store(self.home), wanted["name"], labels.REPLACED)
         point = find(self.restic, self.storage.store(self.home), source, wanted["point"])
         manifest = self.restic.manifest(point["id"])
         disks = disks_to_make(manifest, wanted, self.home, self.existing, self.usual_pool(wanted))

@@ -11,6 +11,7 @@ from __future__ import annotations
 from concurrent.futures import ThreadPoolExecutor
 
 from ...base.resource import Change, Object, ResourceError, create, remove, warn
+from ...cluster.operations import labels
 from ...cluster.operations.claiming import ClaimsFirst
 from ...cluster.operations.conflicts import Operation
 from ...engines.pools.names import split
@@ -125,6 +126,7 @@ class VmSnapshots(ClaimsFirst, FinderResource):
     def plan_rollback(self, current: Object | None, wanted: Object) -> list[Change]:
         """Check that all disks can be rolled back."""
         vm, name = wanted["vm"], wanted["name"]
+        labels.refuse_protected(self.connected().store, vm, labels.ROLLED_BACK)
         if current is None:
             raise ResourceError(f"{vm} has no snapshot {name}; list them with 'rbd snap ls' or in the console.")
         if not current["complete"]:

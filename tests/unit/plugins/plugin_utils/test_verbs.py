@@ -463,6 +463,8 @@ OF_SEVERAL = ("second_cluster", "power", "backup", "snapshot", "migrate", "cance
     *((name, {"vms": ""}, "not_given: No VM is given") for name in OF_SEVERAL),
     *((name, {"vms": ["web1"]}, {}) for name in OF_SEVERAL),
     ("one_snapshot", {"vm": "web1"}, "not_given: No snapshot is given"),
+    ("rollback", {"vm": "web1", "snapshot": "a", "web1": {"vm_protected": "yes"}}, "protected: can't be rolled back"),
+    ("restore", RESTORE | {"over": "web1", "web1": {"vm_protected": True}}, "protected: can't be replaced"),
     ("export", {"to": "/srv"}, "not_given: Give the VM and the folder"),
     ("power", {"vms": "web1", "power": "from_cd"}, "no_cd: only VMs with vm_cdroms"),
     ("power", {"vms": "web1,other", "power": "from_cd", "web1": {"vm_cdroms": ["a"]}}, {}),
