@@ -33,7 +33,13 @@ def read(settings: list[str]) -> dict[str, Any]:
     """Read settings as YAML, like the inventory. An empty value returns to the default."""
     if wrong := [text for text in settings if "=" not in text]:
         raise Refused(f"{wrong[0]}: write SETTING=VALUE, for example vm_memory=8GiB.")
-    return {name: parse(name, text) for name, _other, text in (setting.partition("=") for setting in settings)}
+    return {name: _value(name, text) for name, _other, text in (setting.partition("=") for setting in settings)}
+
+
+def _value(name: str, text: str) -> Any:
+    if name == "vm_notes":  # Prose is rarely valid YAML.
+        return text or None
+    return parse(name, text)
 
 
 def parse(name: str, text: str) -> Any:
