@@ -10,7 +10,8 @@ from dataclasses import dataclass
 from cairn.errors import Conflict, Forbidden, Missing, Refused
 from cairn.limits import EDITS
 from cairn.models import Change, ChangeState, Difference, Edit, Fate, Outcome, Problem, Role, RunState, User, Wanted
-from cairn.server.access import change_for, check_change, check_edits, check_role, declared_for
+from cairn.server.access import change_for, check_edits, check_role, declared_for
+from cairn.server.access.rights import may_change
 from cairn.server.changes import progress
 from cairn.server.changes.commits import LOOK_SECONDS, PREDICTION_TIMEOUT_SECONDS
 from cairn.server.changes.drafts import differs
@@ -108,7 +109,7 @@ class Request:
 
     def _unfinished(self, objects: Sequence[Difference]) -> Iterator[Change]:
         """Yield the changes that the cluster still lacks of objects which the inventory has as they are wanted."""
-        named = {(one.kind, one.name) for one in objects}
+        users, named = self.parts.users, {(one.kind, one.name) for one in objects}
         edited = {(one.kind, one.name) for one in objects if one.fate not in (Fate.UNCHANGED, Fate.PROTECTED)}
         for record in self._latest_open():
             removed = {(VM, vm) for vm in self._removed_by_tags(record)}
@@ -122,9 +123,10 @@ class Request:
             if self.parts.changes.get(record.id).state not in UNFINISHED:
                 continue
             change = self._seen(record.id)
-            if change.state != ChangeState.APPLYING and (record.pushed or not subjects <= named | removed):
+            is_asked = subjects <= named | removed and not record.pushed
+            if change.state != ChangeState.APPLYING and not (is_asked and may_change(users, self.user, change)):
                 text = f'The inventory has the change {change.id} ("{change.title}"), but the cluster doesn\'t yet.'
-                raise Conflict(f"{text} It does more than you ask for, so apply or revert it first.")
+                raise Conflict(f"{text} It does more than this request may, so it must be applied or reverted first.")
             yield change
 
     def _latest_open(self) -> Iterator[Record]:
@@ -164,7 +166,6 @@ class Request:
     def _resume(self, change: Change) -> Change:
         """Apply a change again, unless it is under way."""
         if (change := self._seen(change.id)).state in UNFINISHED and change.state != ChangeState.APPLYING:
-            check_change(self.parts.users, self.user, change)
             self.parts.changes.apply(change.id, self.user)
         return self._seen(change.id)
 

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from functools import partial
 from typing import Annotated, Any
 
 from fastapi import APIRouter, Depends, Header, Query, Response
 
 from cairn.errors import Stale
 from cairn.models import (
+    Fate,
     NetworkKind,
     NetworkPart,
     NetworkWish,
@@ -49,11 +49,10 @@ def _matches(header: str, now: str) -> bool:
 def preconditions(
     if_match: Annotated[str | None, Header(description="Only if it still has this ETag")] = None,
     if_none_match: Annotated[str | None, Header(description="With *, only if it doesn't exist")] = None,
-) -> Callable[[str, str, Declared], None]:
-    """Return what raises Stale unless an object has the ETag that a request depends on."""
+) -> Callable[[str, str], None]:
+    """Return what raises Stale unless an object's ETag is one that the request allows."""
 
-    def check(kind: str, name: str, declared: Declared) -> None:
-        now = etag(declared, kind, name)
+    def check(name: str, now: str) -> None:
         if if_match is not None and not _matches(if_match, now):
             raise Stale(f"{name} has changed since you read it, or doesn't exist; read it again.")
         if if_none_match is not None and _matches(if_none_match.replace("W/", ""), now):
@@ -66,15 +65,24 @@ def answering(
     parts: Parts,
     user: CurrentUser,
     response: Response,
-    condition: Annotated[Callable[[str, str, Declared], None], Depends(preconditions)],
+    allowed: Annotated[Callable[[str, str], None], Depends(preconditions)],
     check: Check = False,
 ) -> Answering:
-    """Return what fulfils a request about one object, and says which ETag that has then."""
+    """Return what fulfils a request about one object. The answer's ETag has nothing that others do afterwards."""
 
     def answer(kind: str, name: str, wanted: Wanted) -> Outcome:
-        outcome = _answer(Request(parts, user, wanted, partial(condition, kind, name)), response, check=check)
-        if now := etag(declared_for(user, parts.inventory.declared()), kind, name):
-            response.headers["ETag"] = now
+        now = ""
+
+        def condition(declared: Declared) -> None:
+            nonlocal now
+            allowed(name, now := etag(declared, kind, name))
+
+        outcome = _answer(Request(parts, user, wanted, condition), response, check=check)
+        if not check and outcome.objects[0].fate != Fate.UNCHANGED:
+            owner = user if user.vms is None else user.model_copy(update={"vms": [*user.vms, name]})  # It may be new.
+            after = parts.inventory.declared(outcome.changes[0].commit)
+            now = etag(declared_for(owner, after), kind, name)
+        response.headers.update({"ETag": now} if now else {})
         return outcome
 
     return answer

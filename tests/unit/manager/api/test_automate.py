@@ -78,7 +78,7 @@ def applied(served: Served) -> list[str]:
 def test_a_playbook_creates_five_vms_once_and_removes_them_by_tag(served: Served, shell: Any) -> None:
     check, create, again, remove = examples(PAGE, "ansible-playbook").strip().splitlines()
     output = shell(check)
-    assert ("changed=1" in output, "+vm build5:" in output.replace('    "', "").replace('"', "")) == (True, True)
+    assert ("changed=1" in output, bool(re.search(r'^\+ +"vm_protected": true', output, re.MULTILINE))) == (True, True)
     assert live(served, "build") == applied(served) == []
     assert "changed=1" in shell(create)
     assert live(served, "build") == BUILD

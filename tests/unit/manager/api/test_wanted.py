@@ -199,6 +199,7 @@ def test_asking_again_finishes_a_failed_change_but_no_more_than_is_asked(admin: 
 def test_mistakes_change_nothing(admin: TestClient, manager: Manager) -> None:
     cluster: Any = manager.cluster
     cluster.change(vms=[*live(manager).values(), Vm(name="loose", state=VmState.RUNNING, declared=False)])
+    earlier = manager.changes.list()
     head, good = manager.inventory.head(), {"name": "web1", "settings": {"vm_vcpus": 3}}
     for vm, status, sentence in [
         ({"name": "web2", "settings": {"vm_memory": "lots"}}, 422, "'lots' is not a size"),
@@ -214,7 +215,7 @@ def test_mistakes_change_nothing(admin: TestClient, manager: Manager) -> None:
     ]:
         assert sentence in ask(admin, "POST wanted", status, {"vms": [good, vm]})["text"]
     assert manager.inventory.head() == head
-    assert ChangeState.REFUSED not in {one.state for one in manager.changes.list(3)}
+    assert {one.state for one in manager.changes.list() if one not in earlier} == {ChangeState.DISCARDED}
 
 
 def test_rights(visit: Visit, manager: Manager) -> None:
@@ -222,8 +223,8 @@ def test_rights(visit: Visit, manager: Manager) -> None:
     ask(visit("ops2"), "PUT vms/web1", 403, {})
     ask(visit("ops1"), "POST wanted", 202, {"vms": [{"name": name, **tagged} for name in ("web2", "proxy1")]})
     ask(tenant, "PUT vms/web3", 403, {"settings": SMALL})
-    ask(tenant, "PUT vms/web3", 202, {"settings": SMALL, "groups": ["shop"]})
-    ask(tenant, "PUT vms/web3", 200, {"settings": SMALL, "groups": ["shop"]})
+    etag = ask(tenant, "PUT vms/web3", 202, {"settings": SMALL, "groups": ["shop"]})["etag"]
+    assert ask(tenant, "PUT vms/web3", 200, {"settings": SMALL, "groups": ["shop"]})["etag"] == etag
     ask(tenant, "PUT vms/web3", 403, {"settings": {"vm_node": "node1"}})
     ask(tenant, "POST wanted", 403, {"networks": [{"kind": "bridge", "name": "lan"}]})
     assert ask(tenant, "DELETE vms/proxy1", 200)["etag"] is None

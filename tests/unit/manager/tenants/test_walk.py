@@ -223,7 +223,7 @@ def test_a_tenants_own_vm_shows_nothing_of_others(site: Site) -> None:
     site.ending = {"state": RunState.DONE}
     answers = walk(site, "shop1", "web1", "shop", *fail(site, "web1"))
     assert found_in(answers, FOREIGN) == found_in(answers, LOGIN) == {}
-    looks = [one for one in OPEN if not one.startswith(("POST", "DELETE"))]
+    looks = [one for one in OPEN if not one.startswith(("POST", "PUT", "DELETE"))]
     assert {one: answers[one][0] for one in looks if one not in STREAMS and answers[one][0] >= 400} == {}
     assert "web1, another VM: vms/another VM is in use by another VM." in answers["PART job"][1]
     assert "Apply it again, or revert it" in answers["PART job"][1]
