@@ -34,7 +34,13 @@ def toctree(caption: str, pages: list[str]) -> str:
 def side_bar() -> str:
     """The handbook in the order of its index, then the reference pages."""
     _before, *parts = re.split(r"^\*\*([\w ]+)\*\*$", HANDBOOK.read_text(encoding="utf-8"), flags=re.MULTILINE)
-    start = ["handbook", "handbook/first-evening", "handbook/recovery/symptoms", "handbook/glossary"]
+    start = [
+        "handbook",
+        "handbook/first-evening",
+        "handbook/coming-from",
+        "handbook/recovery/symptoms",
+        "handbook/glossary",
+    ]
     trees = [toctree("Start", [f"docs/{page}" for page in start])]
     for caption, text in zip(parts[::2], parts[1::2], strict=True):
         pages = re.findall(r"^- \[.*\]\((handbook/\S+|design)\.md\)$", text, re.MULTILINE)
