@@ -116,6 +116,7 @@ action_groups:
     - vm_snapshot
     - vm_snapshot_info
     - vsphere_info
+    - wanted
     - work_info
     - xapi_cloud_vm
     - xapi_passthrough
