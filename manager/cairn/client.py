@@ -13,7 +13,7 @@ from __future__ import annotations
 import os
 import ssl
 import time
-from collections.abc import Callable, Generator, Iterator
+from collections.abc import Callable, Generator, Iterator, Sequence
 from contextlib import contextmanager
 from hashlib import sha256
 from pathlib import Path
@@ -186,9 +186,19 @@ class Cairn:
         """Delete exactly this image in the trash, for good."""
         return self.start("delete_from_trash", {"pool": image.pool, "image": image.name, "id": image.id})
 
-    def vms(self) -> list[Vm]:
-        """Return all VMs."""
-        return self._get(list[Vm], "vms")
+    def vms(self, tags: Sequence[str] = (), groups: Sequence[str] = ()) -> list[Vm]:
+        """Return all VMs, or those that have all of some tags and are in all of some groups."""
+        found = self._get(list[Vm], "vms", tag=list(tags), group=list(groups))
+        # An older manager ignores the question, and returns all.
+        return [vm for vm in found if {*tags} <= {*vm.tags} and {*groups} <= {*vm.groups}]
+
+    def tags(self) -> dict[str, list[str]]:
+        """Return the VMs that have each tag."""
+        return self._get(dict[str, list[str]], "tags")
+
+    def groups(self) -> dict[str, list[str]]:
+        """Return the VMs in each group of the inventory."""
+        return self._get(dict[str, list[str]], "groups")
 
     def vm(self, name: str) -> VmDetails:
         """Return a VM as it is, and as the inventory declares it."""

@@ -11,13 +11,14 @@ short_description: VMs and nodes of the living cluster
 version_added: 1.0.0
 author: The cairn.hci authors (!UNKNOWN)
 description:
-  - Asks the cluster's manager for its VMs and nodes, so that other playbooks can choose them by state, node or group.
+  - Asks the cluster's manager for its VMs and nodes, so that other playbooks can choose them by state, tag or group.
   - The file must be named C(cluster.yml) or C(cluster.yaml), or end with C(.cluster.yml) or C(.cluster.yaml).
   - VMs are in the group C(vms), in their groups of the cluster's own inventory, in one named after their state, such as
     C(running) or C(stopped), and in one named after their node, such as C(on_node1).
+  - Each tag is a group, such as C(tag_prod). Signs in a tag become underscores, so C(env:test) is C(tag_env_test).
   - Nodes are in the group C(nodes), and in one named after their state, such as C(online) or C(drained).
   - The variable C(cairn) of each host has the fields that the manager's API returns, such as C(cairn.node),
-    C(cairn.memory) or C(cairn.disks). C(ansible_host) is the address.
+    C(cairn.memory), C(cairn.tags) or C(cairn.notes). C(ansible_host) is the address.
   - VMs in isolated networks are reached through the nodes, with the C(ansible_user) and key that you set for those.
 extends_documentation_fragment:
   - constructed
@@ -63,6 +64,7 @@ keyed_groups:
 """
 
 import json
+import re
 from collections.abc import Iterator
 from ssl import SSLCertVerificationError
 from typing import Any
@@ -82,6 +84,7 @@ def groups_of(kind: str, host: dict[str, Any]) -> Iterator[str]:
     yield kind
     yield host["state"]
     yield from host.get("groups", [])
+    yield from (re.sub(r"\W", "_", f"tag_{tag}") for tag in host.get("tags", []))
     if host.get("node"):
         yield f"on_{host['node']}"
 

@@ -12,7 +12,7 @@ from typing import Annotated
 import typer
 
 from cairn import __version__
-from cairn.cli import alerts, changes, clusters, images, login, network, node, trash, verbs, vm, vmware
+from cairn.cli import alerts, changes, clusters, groups, images, login, network, node, trash, verbs, vm, vmware
 from cairn.cli.audit import audit
 from cairn.cli.bootstrap import bootstrap
 from cairn.cli.command import explain
@@ -49,6 +49,7 @@ def build(words: list[str]) -> typer.Typer:
     app.command()(bootstrap)
     login.add_to(app)
     app.add_typer(vm.app, name="vm")
+    app.add_typer(groups.app, name="group")
     app.add_typer(vmware.app, name="vmware")
     app.add_typer(images.app, name="image")
     app.add_typer(trash.app, name="trash")

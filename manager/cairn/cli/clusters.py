@@ -15,6 +15,7 @@ from pydantic import ValidationError
 from cairn.cli import login
 from cairn.cli.command import Yes, agree, command
 from cairn.cli.config import CLUSTER, Config, connect, load
+from cairn.cli.selection import Groups, Tags
 from cairn.cli.show import printable, say
 from cairn.cli.users import secret
 from cairn.client import Cairn, fingerprint_of
@@ -48,9 +49,16 @@ def list_clusters() -> list[ClusterOverview]:
 
 
 @command(app, "vms")
-def vms(text: Annotated[list[str] | None, typer.Argument(metavar="WORD...")] = None) -> list[ListedVm]:
-    """List the VMs of all clusters, or those with some words in their name, address, node, cluster or groups."""
-    return load().connect().search(" ".join(text or []))
+def vms(
+    text: Annotated[list[str] | None, typer.Argument(metavar="WORD...")] = None,
+    *,
+    tag: Tags = None,
+    group: Groups = None,
+) -> list[ListedVm]:
+    """List the VMs of all clusters, or those with some words in their name, address, node, cluster, groups or tags."""
+    tags, groups = tag or [], group or []
+    found = load().connect().search(" ".join([*(text or []), *tags, *groups]))
+    return [vm for vm in found if {*tags} <= {*vm.tags} and {*groups} <= {*vm.groups}]
 
 
 @command(app, "move")

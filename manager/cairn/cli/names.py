@@ -31,6 +31,13 @@ def check_name(kind: str, name: str, known: Collection[str]) -> None:
         raise Missing(f"There is no {kind} {name}{hint(name, known) or '.'}")
 
 
+def check_vms(cairn: Cairn, vms: Iterable[str]) -> None:
+    """Raise Missing for an unknown VM, because "nothing to do" would look like an answer."""
+    there = {vm.name for vm in cairn.vms()}
+    for vm in vms:
+        check_name("VM", vm, there)
+
+
 def setting_names(ctx: typer.Context, incomplete: str) -> list[str]:
     """Complete SETTING= for a VM, or for the kind of network that the command has."""
     kind = ctx.params.get("kind", "vm")

@@ -7,6 +7,7 @@ from datetime import UTC, datetime
 from typing import Any
 
 import yaml
+from pydantic import BaseModel
 from rich.console import Console, Group, RenderableType
 from rich.table import Table
 from rich.text import Text
@@ -55,6 +56,13 @@ err = Console(highlight=False, soft_wrap=True, stderr=True)
 PIPE_COLUMNS = 10_000
 NOTES = 5  # of a step, as in the console
 RED = {NodeState.LOST, NodeState.SILENT, VmState.FAILED, "failed", "refused", "interrupted"}
+
+
+class Members(BaseModel):
+    """A tag or a group with its VMs."""
+
+    name: str
+    vms: list[str]
 
 
 def say(text: str, style: str = "") -> None:
@@ -119,10 +127,12 @@ def problems(found: list[Problem]) -> Group:
 
 def vms(found: list[Vm]) -> Table:
     """Show VMs."""
-    return table(
-        "VM,State,Node,>CPUs,>Load,>Memory,Address",
-        [(vm.name, vm.state, vm.node, vm.vcpus, percent(vm.cpu), words.size(vm.memory), vm.address) for vm in found],
-    )
+    titles = "VM,State,Node,>CPUs,>Load,>Memory,Address"
+    rows = [(vm.name, vm.state, vm.node, vm.vcpus, percent(vm.cpu), words.size(vm.memory), vm.address) for vm in found]
+    if not any(vm.groups or vm.tags for vm in found):
+        return table(titles, rows)
+    labels = [(" ".join(vm.groups), " ".join(vm.tags)) for vm in found]
+    return table(f"{titles},Groups,Tags", [(*row, *more) for row, more in zip(rows, labels, strict=True)])
 
 
 def nodes(found: list[Node]) -> Table:
@@ -224,12 +234,16 @@ def vm(found: VmDetails) -> Group:
     whose = f"Belongs to {found.elsewhere}" if found.elsewhere else "Mirrored to the second cluster"
     lines += [f"{whose}; {found.mirror.age(datetime.now(UTC))}."] if found.mirror else []
     lines += [f"Takes effect at the next start: {', '.join(found.waits)}."] if found.waits else []
+    lines += [f"Groups: {', '.join(found.groups)}."] if found.groups else []
+    lines += ["", *(printable(line.expandtabs()) for line in found.notes.splitlines())] if found.notes else []
     disks = [(disk.name, words.size(disk.size), disk.used and words.size(disk.used), disk.pool) for disk in found.disks]
     nics = [(nic.network, nic.address, nic.floating, ", ".join(nic.groups)) for nic in found.nics]
     tables = [table("Disk,>Size,>Used,Pool", disks)] if disks else []
     tables += [table("Network,Address,Floating,Groups", nics)] if nics else []
     tables += [_saved(found.saved)] if found.saved.snapshots or found.saved.backups else []
-    tables += [table("Setting,Value", [(name, value(each)) for name, each in found.settings.items()])]
+    tables += [
+        table("Setting,Value", [(name, value(each)) for name, each in found.settings.items() if name != "vm_notes"])
+    ]
     return Group(*map(Text, lines), *(part for each in tables for part in (Text(), each)))
 
 
@@ -401,6 +415,7 @@ LISTS: dict[type, Callable[[Any], RenderableType]] = {
     Delivery: lambda found: table("Receiver,To,Test", [(one.kind, one.to, one.text) for one in found]),
     Quota: _quotas,
     Receiver: lambda found: table("Receiver,To,Setting", [(one.kind, one.to, one.setting) for one in found]),
+    Members: lambda found: table("Name,VMs", [(one.name, " ".join(one.vms)) for one in found]),
     NetworkPart: network_parts,
     Image: lambda found: table(
         "Image,Kind,From,Used by", [(x.name, x.kind, x.source, words.names(x.vms)) for x in found]

@@ -12,6 +12,7 @@ from cairn.cli.command import Wait, Yes, agree, command, declare
 from cairn.cli.config import connect
 from cairn.cli.follow import follow
 from cairn.cli.names import node_names, vm_names
+from cairn.cli.selection import Groups, Tags, chosen
 from cairn.cli.show import Answer
 from cairn.models import Question, Role, Run, RunState, Verb
 
@@ -34,17 +35,21 @@ def build(verbs: list[Verb]) -> typer.Typer:
 
 def _function(verb: Verb) -> Callable[..., Run]:
     """Return a function whose parameters are the verb's questions."""
+    several = next((question.name for question in verb.questions if question.type == "vms"), "")
 
     def start(*, only_check: bool, assume_yes: bool, follow_run: bool, **answers: Any) -> Run:
+        cairn, tags, groups = connect(), answers.pop("by_tag", None), answers.pop("by_group", None)
+        given = {name.removesuffix("_"): answer for name, answer in answers.items() if answer is not None}
+        if tags or groups:
+            given[several] = chosen(cairn, given.get(several, "").replace(",", " ").split(), tags, groups)
         if verb.danger and not (only_check or assume_yes):
             agree(f"{verb.title}. {verb.help} Go on?")
-        given = {name.removesuffix("_"): answer for name, answer in answers.items() if answer is not None}
-        cairn = connect()
         run = follow(cairn, cairn.start(verb.name, given, check=only_check), wait=follow_run)
         said = run.table or any(step.notes for step in run.steps)
         return run if verb.role != Role.LOOK or run.state != RunState.DONE or not said else Answer(**dict(run))
 
-    own = {"only_check": (Check, False), "assume_yes": (Yes, False), "follow_run": (Wait, True)}
+    own: dict[str, tuple[Any, Any]] = {"by_tag": (Tags, None), "by_group": (Groups, None)} if several else {}
+    own |= {"only_check": (Check, False), "assume_yes": (Yes, False), "follow_run": (Wait, True)}
     flags = [Parameter(name, Parameter.KEYWORD_ONLY, annotation=kind, default=on) for name, (kind, on) in own.items()]
     declare(start, [*map(_parameter, verb.questions), *flags])
     return start

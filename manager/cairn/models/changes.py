@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime
 from enum import StrEnum
 from typing import Any
@@ -29,13 +29,20 @@ class Edit(BaseModel):
     """What to change in the inventory. A setting that is null goes back to its default."""
 
     host: str  # a VM or node
-    whole_group: bool = False  # instead, `host` is a group, and the settings are for all in it
+    whole_group: bool = False  # instead, `host` is a group, and the settings are for all in it; or it is new, or goes
     settings: dict[str, Any] = {}
     group: str = "vms"  # for a new host
     new: bool = False
     remove: bool = False
     replaced: bool = False  # the node has a new server
     new_name: str = ""  # the VM is renamed, which is a change of its own
+    join: list[str] = []  # the groups that the VM joins
+    leave: list[str] = []  # those that it leaves; it keeps its own settings
+
+    @property
+    def regroups(self) -> bool:
+        """Whether a VM joins or leaves groups, or a group is created or removed."""
+        return bool(self.join or self.leave) or (self.whole_group and (self.new or self.remove))
 
     @property
     def hosts(self) -> list[str]:
@@ -44,7 +51,14 @@ class Edit(BaseModel):
 
     def is_power(self) -> bool:
         """Whether it only says if VMs run."""
-        return set(self.settings) == {"vm_power"} and not (self.new or self.remove or self.replaced or self.new_name)
+        more = self.new or self.remove or self.replaced or self.new_name or self.regroups
+        return set(self.settings) == {"vm_power"} and not more
+
+
+def retagged(had: Mapping[str, Sequence[str]], add: Collection[str], remove: Collection[str]) -> list[Edit]:
+    """Return the edits that give VMs some tags and take others away. `had` has the tags of each so far."""
+    wanted = {vm: [tag for tag in dict.fromkeys([*tags, *add]) if tag not in remove] for vm, tags in had.items()}
+    return [Edit(host=vm, settings={"vm_tags": tags}) for vm, tags in wanted.items() if {*tags} != {*had[vm]}]
 
 
 class Newcomer(BaseModel):

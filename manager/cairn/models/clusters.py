@@ -108,6 +108,7 @@ class ListedVm(BaseModel):
     memory: Amount = 0
     address: str = ""
     groups: list[str] = []
+    tags: list[str] = []
     elsewhere: str = ""
     mirror: Mirror | None = None
 

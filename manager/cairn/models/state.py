@@ -174,6 +174,9 @@ class Vm(BaseModel):
     nics: list[Nic] = []
     declared: bool = True  # the inventory has it
     groups: list[str] = []  # the inventory's, without "all" and "vms"
+    tags: list[str] = []
+    notes: str = ""  # plain text
+    protected: bool = False  # against a removal, a rollback and a restore over it
     available: bool = True  # Pacemaker restarts it elsewhere
     waits: list[str] = []  # variables that take effect at its next start
     backup: datetime | None = None  # when the last good one was made

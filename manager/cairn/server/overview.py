@@ -9,6 +9,7 @@ from cairn import __version__
 from cairn.errors import Missing
 from cairn.models import ClusterOverview, ListedVm, Reach, State, Trust, User
 from cairn.server.access import state_for
+from cairn.server.labels import with_labels
 from cairn.server.manager import Manager
 from cairn.server.peers import Peer
 from cairn.server.peers.glance import Glance, Sight, listed, summary
@@ -67,8 +68,8 @@ class Overview:
 
     def own_vms(self, text: str) -> list[ListedVm]:
         """Return the VMs of the manager's own cluster that match a search."""
-        name = self.own_name
-        found = (vm for vm in self.state.vms if matches(text, vm.name, vm.address, vm.node, name, *vm.groups))
+        name, vms = self.own_name, with_labels(self.state, self.parts.inventory).vms
+        found = (vm for vm in vms if matches(text, vm.name, vm.address, vm.node, name, *vm.groups, *vm.tags))
         return [listed(vm, name) for vm in ordered(found)]
 
     def other_vms(self, text: str) -> list[ListedVm]:
@@ -96,7 +97,7 @@ def _described(peer: Peer, seen: Seen | None) -> ClusterOverview:
 
 def glance(parts: Manager, trust: Trust) -> Glance:
     """Return this cluster as each user sees it whom a trust includes. Those with the same VMs share a sight."""
-    state, sights = parts.cluster.state(watching=False), dict[object, Sight]()
+    state, sights = with_labels(parts.cluster.state(watching=False), parts.inventory), dict[object, Sight]()
     for person in parts.users.people.users:
         if trust.includes(person.name) and (user := parts.users.named(person.name)):
             key = None if person.vms is None else tuple(person.vms)

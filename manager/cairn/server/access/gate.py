@@ -52,6 +52,8 @@ OF_OWN_VMS = {
     "GET /vms/{name}/settings",
     "GET /vms/{name}/settings/{names}",
     "POST /vms/{name}/settings/{names}",
+    "GET /vms/{name}/tags",
+    "POST /vms/{name}/tags",
     *(f"PART {name}" for name in ("connect", "disks", "load", "nics", "points", "screen", "settings", "tasks", "vm")),
 }
 # These have something for each user.
@@ -59,10 +61,12 @@ FOR_EVERYBODY = {
     # The VMs
     "GET /api/v1/disks",
     "GET /api/v1/events",
+    "GET /api/v1/groups",
     "GET /api/v1/problems",
     "GET /api/v1/quotas",
     "GET /api/v1/settings",
     "GET /api/v1/state",
+    "GET /api/v1/tags",
     "GET /api/v1/vms",
     "POST /api/v1/power",
     "GET /",

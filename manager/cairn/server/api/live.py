@@ -29,6 +29,7 @@ from cairn.server.access import CurrentUser, check_role, declared_for, state_for
 from cairn.server.access.scope import no_vm
 from cairn.server.api.common import NodeName, VmName
 from cairn.server.declaration import declaration
+from cairn.server.labels import groups_for, labelled, selected, tags_for, with_labels
 from cairn.server.manager import Parts
 
 router = APIRouter(tags=["cluster"])
@@ -37,7 +38,7 @@ router = APIRouter(tags=["cluster"])
 @router.get("/state")
 def state(parts: Parts, user: CurrentUser) -> State:
     """Return the whole cluster at one moment. A tenant's has only the tenant's VMs."""
-    return state_for(user, parts.cluster.state())
+    return with_labels(state_for(user, parts.cluster.state()), parts.inventory)
 
 
 @router.get("/nodes")
@@ -76,9 +77,31 @@ def accept(address: str, seen: Acceptance, parts: Parts, user: CurrentUser) -> O
 
 
 @router.get("/vms")
-def vms(parts: Parts, user: CurrentUser) -> list[Vm]:
-    """Return all VMs."""
-    return state_for(user, parts.cluster.state()).vms
+def vms(
+    parts: Parts,
+    user: CurrentUser,
+    tag: Annotated[list[str] | None, Query(description="Only those with all of these tags")] = None,
+    group: Annotated[list[str] | None, Query(description="Only those in all of these groups")] = None,
+) -> list[Vm]:
+    """Return all VMs, or some."""
+    if not (tag or group):
+        return state(parts, user).vms
+    declared, now = parts.inventory.declared(), parts.cluster.state()
+    names = selected(declared, tag or (), group or ())
+    some = now.model_copy(update={"vms": [labelled(vm, declared) for vm in now.vms if vm.name in names]})
+    return state_for(user, some).vms
+
+
+@router.get("/tags")
+def tags(parts: Parts, user: CurrentUser) -> dict[str, list[str]]:
+    """Return the VMs that have each tag."""
+    return tags_for(user, parts.inventory.declared())
+
+
+@router.get("/groups")
+def groups(parts: Parts, user: CurrentUser) -> dict[str, list[str]]:
+    """Return the VMs in each group of the inventory."""
+    return groups_for(user, parts.inventory.declared())
 
 
 @router.get("/vms/{vm}")
@@ -90,9 +113,8 @@ def details(vm: VmName, parts: Parts, user: CurrentUser) -> VmDetails:
         raise Missing(no_vm(user, vm, [*declared.vms, *(each.name for each in parts.cluster.state().vms)]))
     known = declared.settings(vm) if vm in declared.vms else []
     settings = {each.name: declared.lean(each.name, each.value) for each in known if not each.default}
-    return VmDetails(
-        **dict(live or Vm(name=vm, state=VmState.UNKNOWN)), settings=settings, saved=parts.cluster.saved(vm)
-    )
+    shown = labelled(live or Vm(name=vm, state=VmState.UNKNOWN), declared)
+    return VmDetails(**dict(shown), settings=settings, saved=parts.cluster.saved(vm))
 
 
 @router.get("/vms/{vm}/declaration")

@@ -17,6 +17,7 @@ from cairn.models import Run, State, User
 from cairn.server.access import CurrentUser, check_console, run_for, state_for
 from cairn.server.api.common import media
 from cairn.server.api.relay import Relay, close
+from cairn.server.labels import with_labels
 from cairn.server.manager import Manager, Parts
 
 LOOK = 10  # seconds after which a console finds out that its user has lost the right to it
@@ -36,9 +37,12 @@ async def events(request: Request, parts: Parts, _user: CurrentUser) -> EventSou
             if seen := await run_in_threadpool(view, user, one):
                 await out.send(ServerSentEvent(seen.model_dump_json(), event=type(seen).__name__.lower()))
 
+    def shown(user: User, state: State) -> State:
+        return with_labels(state_for(user, state), parts.inventory)
+
     async def send() -> None:
         async with out, anyio.create_task_group() as tasks:
-            tasks.start_soon(follow, parts.cluster.updates(), state_for)
+            tasks.start_soon(follow, parts.cluster.updates(), shown)
             tasks.start_soon(follow, parts.runs.updates(), run_for)
 
     return EventSourceResponse(into, data_sender_callable=send)

@@ -136,8 +136,10 @@ class Changes:
             about["tags"] = [*about["tags"], "monitoring", "manager"]
         if verb in ("site", "rename"):
             about["reach"] = reach_in(self.inventory, record)
-        variables = sorted({name for edit in record.edits for name in edit.settings})
-        if record.of_vms or verb == "rename" or (variables == ["vm_images"] and not record.pushed):
+        variables = sorted({name for edit in record.edits for name in edit.settings} | {*record.implied})
+        if record.labelled is not None:
+            about["edited"] = Edited(record.base, variables, labelled=record.labelled)
+        elif record.of_vms or verb == "rename" or (variables == ["vm_images"] and not record.pushed):
             images = (image.partition("/") for image in record.restores)
             restored = [{"pool": pool, "name": name, "id": ""} for pool, _slash, name in images]
             about["edited"] = Edited(record.base, variables, restored)
@@ -147,7 +149,7 @@ class Changes:
         """Save a change, and begin to predict it."""
         others = {"finishes": self.leftovers.finished_by(record), "carried": self.leftovers.carried(record)}
         record = self.history.save(record.model_copy(update=others))
-        if progress.how(record)[0] == "power" or record.problems:
+        if progress.is_plain(record) or record.problems:
             return record
         verb, answers, about = self._how(record)
         check = self.runs.start(verb, answers, user, **about, check=True)
@@ -249,6 +251,8 @@ class Changes:
         """Return what somebody agrees to who applies a change now."""
         if last and last.touched and any(edit.new_name for edit in record.edits):
             return None  # Neither name shows what is left of it.
+        if record.labelled is not None:
+            return Foreseen(effects=[])
         others = record.carried if check else self.leftovers.carried(record)
         effects = [*progress.carried(others, playbook=not (check and check.direct)), *record.unforeseen]
         if check and check.state == RunState.DONE:

@@ -12,7 +12,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.vm.identity import REUSE
 
 from cairn.errors import Conflict, Forbidden, Refused
 from cairn.models import Edit, Effect, Problem, User
-from cairn.server.changes import disks, progress
+from cairn.server.changes import disks, labels, progress
 from cairn.server.changes.consequences import consequences
 from cairn.server.cluster.news.saved import owner
 from cairn.server.inventory.declared import SHARED, Declared
@@ -71,6 +71,8 @@ class Drafts:
         if any(edit.new_name for edit in edits):
             return self._rename(edits, user, title, base)
         draft = self.inventory.draft(edits, base)
+        if not draft.files and any(edit.leave for edit in edits) and draft.problems:
+            raise Refused(*draft.problems)
         if not moved:
             check_removals(draft.edits, draft.before, draft.after)
         stored, known = self.stored() or (), [edit.host for edit in draft.edits if edit.host in draft.before.vms]
@@ -127,6 +129,9 @@ class Drafts:
             members = [vm for edit in draft.edits if edit.whole_group for vm in after.groups.get(edit.host, [])]
             storage = after.groups.get("storage_vms", []) if record.of_nodes else []
             record.concerns = [*hosts, *(vm for vm in members if differs(vm, before, after)), *storage]
+        if not record.problems:
+            labels.examine(record, before, after)
+        record.of_vms = record.of_vms and not record.spreads
         return record
 
     def _trashed(self, edits: Sequence[Edit], commit: str) -> list[str]:

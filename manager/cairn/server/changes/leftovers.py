@@ -58,7 +58,7 @@ class Leftovers:
 
     def carried(self, record: Record) -> list[Effect]:
         """Return what the playbook of a change does of others, as far as no module of a VM reports it."""
-        if record.users or progress.how(record)[0] == "power":
+        if record.users or progress.is_plain(record):
             return []
         waiting = (one for one in self.history.list() if one.pushed and one.merged and not (one.run or one.applied))
         pushes = [one for one in map(self.done_by_others, waiting) if not (one.run or one.applied or one.users)]

@@ -11,6 +11,7 @@ from cairn.models import UNDER_WAY, Change, ChangeState, Effect, EffectCode, Pro
 from cairn.server.changes.consequences import BACKUPS
 from cairn.server.changes.effects import does, effects, recorded, switched
 from cairn.server.changes.foreign import is_foreign
+from cairn.server.changes.labels import HARMLESS
 from cairn.server.inventory.history import Record, hosts_of
 from cairn.server.inventory.networks.words import untold
 
@@ -48,7 +49,13 @@ def how(record: Record) -> tuple[str, dict[str, Any], dict[str, Any]]:
     given = [(name, value is None and edit.new) for edit in record.edits for name, value in edit.settings.items()]
     settings = [name for name, empty in given if not empty]
     only_vms = all(name.startswith(("vm_", "ansible_")) for name in settings) and bool(record.edits)
+    only_vms = only_vms and not (record.spreads and record.of_nodes)
     return "site", {}, about | ({"tags": VMS} if only_vms else {})
+
+
+def is_plain(record: Record) -> bool:
+    """Whether the inventory alone tells what a change does, and its run does nothing else."""
+    return record.labelled is not None or how(record)[0] == "power"
 
 
 def lasting(power: str) -> str:
@@ -134,6 +141,8 @@ def _effects(record: Record, run: Run | None, check: Run | None) -> Iterator[Eff
     """Yield what a change does or did."""
     if how(record)[0] == "power" and not record.withdrawn:
         yield from (switched(edit, run.answers.get("power", "") if run else "") for edit in record.edits)
+    elif record.labelled is not None and not record.withdrawn:
+        yield from (*record.foretold, HARMLESS)
     elif run and run.state == RunState.DONE:
         yield from record.foretold
         yield from finishing(record)

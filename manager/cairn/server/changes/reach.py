@@ -70,6 +70,8 @@ def overlap(inventory: Inventory, record: Record, other: Record) -> bool:
     """Whether the run of a change does some of the work of another one, if that is left to do."""
     if record.users or other.users or "power" in (how(record)[0], how(other)[0]):
         return False
+    if record.labelled is not None:
+        return not set(record.labelled).isdisjoint(other.labelled or ())
     if record.of_vms and other.of_vms and record.concerns is not None and other.concerns is not None:
         return not set(record.concerns).isdisjoint(other.concerns)
     own, theirs = reach_in(inventory, record), reach_in(inventory, other)

@@ -19,6 +19,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.store import Sto
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import new_name
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import guest
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import written_disks
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.labels import labels_of
 
 from cairn.errors import Missing
 from cairn.models import Edit, Setting
@@ -153,6 +154,19 @@ class Declared:
         if outline and other.outline:
             outline = replace(outline, vms=shared(outline.vms, other.outline.vms))
         return replace(self, vms=vms, nodes=nodes, given=given, order=order, outline=outline)
+
+    @cached_property
+    def tags(self) -> dict[str, list[str]]:
+        """The VMs that have each tag."""
+        found: dict[str, list[str]] = {}
+        for name, variables in self.vms.items():
+            for tag in dict.fromkeys(variables.get("vm_tags") or ()):
+                found.setdefault(tag, []).append(name)
+        return found
+
+    def labels(self, vm: str) -> dict[str, Any]:
+        """Return the tags, groups and protection of a VM, as its record has them."""
+        return labels_of(self.vms[vm], self.order.get(vm, ()))
 
     @cached_property
     def networks(self) -> dict[str, dict[str, Any]]:

@@ -40,6 +40,10 @@ class Record(BaseModel):
     foretold: list[Effect] = []  # what it does to networks and security groups
     of_vms: bool = False  # its edits only concern VMs
     of_nodes: bool = False  # it changes what the inventory says about nodes
+    # If it changes nothing but tags, notes, protection and groups: the VMs whose records it changes.
+    labelled: list[str] | None = None
+    implied: list[str] = []  # the other variables of VMs that change with these, such as those of a group
+    spreads: bool = False  # so do nodes or other VMs, through templates
     concerns: list[str] | None = None  # the hosts that it may change, also those of its groups; None if not known
     rights: bool = False  # it renames a VM that users have by its name
     images: list[str] = []  # that it takes from their VMs, as pool/name

@@ -25,6 +25,7 @@ from cairn.server.inventory.declared import Declared, understand
 from cairn.server.inventory.diff import diff
 from cairn.server.inventory.files.edits import Editor
 from cairn.server.inventory.files.entries import Cut, differing
+from cairn.server.inventory.files.groups import GroupEditor, missed
 from cairn.server.inventory.files.layout import Layout
 from cairn.server.inventory.findings import added, check_lines, check_read, findings_in
 from cairn.server.inventory.git import Git, GitError
@@ -90,7 +91,7 @@ class Draft:
         known = {problem.field for problem in problems}
         for edit in self.edits:
             now = self.after.find(edit.host) or {}
-            if edit.new and not now and not problems:
+            if edit.new and not (now or problems or edit.whole_group):
                 text = f"{edit.host}: the group {edit.group} is not part of vms or nodes; choose another one."
                 problems.append(Problem(text=text, about=edit.host))
             if edit.remove and now:
@@ -102,7 +103,7 @@ class Draft:
                         f"{edit.host}: {name} has another value in a part of the inventory that can't be edited here."
                     )
                     problems.append(Problem(text=text, about=edit.host, field=name))
-        return problems + list(exceeded(self.before, self.after, self.live))
+        return [*problems, *missed(self.edits, self.before, self.after), *exceeded(self.before, self.after, self.live)]
 
     def _differ(self, name: str, one: object, other: object) -> bool:
         """Whether two values of a setting mean something else; 4 and "4" are the same."""
@@ -135,7 +136,7 @@ def edited(before: Declared, edits: Sequence[Edit]) -> tuple[dict[str, str | Non
         written = editor.apply(edits)
         if known := before.outline.after(short, written):
             return texts({name: known.files[name] for name in written}), editor.warnings, known
-    editor = Editor(before)
+    editor = GroupEditor(before)
     return editor.apply(edits), editor.warnings, None
 
 
@@ -319,7 +320,7 @@ class Inventory:
     def way_back(self, record: Record) -> Draft:
         """Return the opposite of a change. Raise Refused if later changes are in the way."""
         edits = list(opposite(record.edits, self.declared(record.base)))
-        if any(edit.remove for edit in edits):  # A VM goes before its lines do.
+        if any(edit.remove and not edit.whole_group for edit in edits):  # A VM goes before its lines do.
             return self.draft(edits)
         try:
             return self.draft_files(edits, merge(self.git, self.head(), record))

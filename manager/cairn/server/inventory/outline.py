@@ -56,7 +56,7 @@ class Outline:
         """Whether edits can change nothing but their own VMs."""
         tied = self.ranged.union(*(one.anchored for one in self.cuts.values()))
         return all((edit.new or edit.host in self.vms) and edit.host not in tied for edit in edits) and not any(
-            edit.whole_group or edit.replaced for edit in edits
+            edit.whole_group or edit.replaced or edit.regroups for edit in edits
         )
 
     def shortened(self, hosts: Collection[str]) -> dict[str, Shortened]:

@@ -21,7 +21,7 @@ def opposite(edits: Sequence[Edit], before: Declared) -> Iterator[Edit]:
     """Yield what restores the settings of each host."""
     for edit in edits:
         if edit.new:
-            yield Edit(host=edit.host, remove=True)
+            yield Edit(host=edit.host, remove=True, whole_group=edit.whole_group)
             continue
         own = {new_name(name) for place in before.layout.own(edit.host) for name in before.layout.keys(place)}
         values = before.find(edit.host) or {}
@@ -29,7 +29,11 @@ def opposite(edits: Sequence[Edit], before: Declared) -> Iterator[Edit]:
         # A VM is started or stopped by its value, which may come from a group.
         settings = {name: values.get(name) if name in {*own, "vm_power"} else None for name in names}
         whole, group = edit.whole_group, edit.group if edit.remove else "vms"
-        yield Edit(host=edit.host, settings=settings, new=edit.remove, group=group, whole_group=whole)
+        had = before.order.get(edit.host, [])
+        join, leave = [one for one in edit.leave if one in had], [one for one in edit.join if one not in had]
+        yield Edit(
+            host=edit.host, settings=settings, new=edit.remove, group=group, whole_group=whole, join=join, leave=leave
+        )
 
 
 def drops_later(edits: Sequence[Edit], then: Declared, now: Declared) -> bool:

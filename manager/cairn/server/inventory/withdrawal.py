@@ -65,6 +65,6 @@ def _remaining(inventory: Inventory, record: Record, base: str) -> Iterator[Edit
         emptied = {name for name in TABLES & edit.settings.keys() if then.get(name) != now.get(name)}
         own = {name: value for name, value in edit.settings.items() if name not in replaced}
         own |= {name: {} for name in emptied if own[name] is None}
-        if own or edit.new or edit.remove:
+        if own or edit.new or edit.remove or edit.regroups:
             group = record.left.get(edit.host, [edit.group])[-1]
             yield edit.model_copy(update={"settings": own, "group": group})

@@ -32,9 +32,13 @@ def title_of(edits: Sequence[Edit], before: Declared, after: Declared, there: Se
             old = {"ceph_pools": before.specs["ceph_pools"]["default"]} | old
         new = {**new, **_refused(edit, after)}
         known = [disk for vm, _dot, disk in (image.rpartition(".") for image in there) if vm == edit.host]
-        what = _describe(edit, old, new, "node" if edit.host in after.nodes else "VM", known)
+        what = _describe(edit, old, new, _kind(edit, after), known)
         found.setdefault(what, []).append(edit.host)
     return "; ".join(f"{some(hosts)}: {what}" for what, hosts in found.items())
+
+
+def _kind(edit: Edit, after: Declared) -> str:
+    return "group" if edit.whole_group else "node" if edit.host in after.nodes else "VM"
 
 
 def coming_back(title: str) -> str:
@@ -59,7 +63,8 @@ def _describe(edit: Edit, before: Mapping[str, Any], after: Mapping[str, Any], k
         return "removed"
     if "vm_disks" in edit.settings and not edit.whole_group:
         before, after = ({**values, "vm_disks": disks_of(values)} for values in (before, after))
-    parts = (phrase(name, before.get(name), after.get(name), known) for name in edit.settings)
+    parts = [phrase(name, before.get(name), after.get(name), known) for name in edit.settings]
+    parts += [f"{word} {some(groups)}" for word, groups in (("joins", edit.join), ("leaves", edit.leave)) if groups]
     # Two secrets look alike.
     hidden = [_word(name) for name in edit.settings if HIDDEN in str(after.get(name))]
     return some([part for part in parts if part] or hidden) or "unchanged"

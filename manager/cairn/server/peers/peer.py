@@ -42,7 +42,7 @@ class Seen:
     @cached_property
     def texts(self) -> list[str]:
         """What a search looks at, for each VM."""
-        return [" ".join([vm.name, vm.address, vm.node, vm.cluster, *vm.groups]).lower() for vm in self.vms]
+        return [" ".join([vm.name, vm.address, vm.node, vm.cluster, *vm.groups, *vm.tags]).lower() for vm in self.vms]
 
     @cached_property
     def mirrored(self) -> list[ListedVm]:

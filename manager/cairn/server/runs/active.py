@@ -75,6 +75,11 @@ class Active:
         """Whether a restore need not wait for it."""
         return self.changes and (self.run.upkeep or bool(self.reach and self.reach.aside))
 
+    @property
+    def needs_upkeep(self) -> bool:
+        """Whether it is a change of VMs from which their names, monitoring or backups may follow."""
+        return bool(self.scope and self.scope.vms and not self.scope.only_labels) and not self.run.check
+
     def consider(self, inventory: Inventory, edited: Edited | None) -> None:
         """Find out whether the run can do without its playbook."""
         if edited and self.run.verb != "power":
@@ -180,7 +185,10 @@ class Active:
             scope=self.scope,
             foreseen=self.foreseen,
         )
-        if self.scope:
+        if self.scope and self.scope.only_labels:
+            vms = [vm for vm in self.scope.vms if declared.vms.get(vm, {}).get("vm_state") == "present"]
+            found.labels = [{"name": vm, **declared.labels(vm)} for vm in vms if vm not in found.storage_vms]
+        elif self.scope:
             found.sources, found.facts = needed(inventory, run.commit, self.scope), settings.home / "facts.json"
             compares = run.check or run.verb == "rename" or self.scope.restored
             found.before = needed(inventory, self.base, self.scope) if compares else []

@@ -25,12 +25,24 @@ from cairn.server.runs.task import Failed, Task, Uncertain
 
 # All that is slow to load is loaded before a task needs it.
 ENTRIES = [library.entry_of(name) for name in (*change.MODULES, *verbs.MODULES)]
+UNLABELLED = "No node answers with the manager's release; bring one back or run site.yml, and apply this again."
+
+
+def note_labels(task: Task) -> None:
+    """Write labels to the records of VMs, with one call. A playbook could do no more than that node."""
+    if task.order.labels:
+        try:
+            task.perform("Label the VMs", task.order.logins, [library.step("vm_labels", {"vms": task.order.labels})])
+        except Uncertain:
+            raise task.refuse(UNLABELLED) from None
 
 
 def work(task: Task) -> int:
     """Do a task, and return its exit status. Raise Uncertain if it needs a playbook."""
     try:
-        if task.order.scope:
+        if task.order.scope and task.order.scope.only_labels:
+            note_labels(task)
+        elif task.order.scope:
             change.Change(task, task.order.scope).run()
         else:
             verbs.perform(task)

@@ -305,7 +305,7 @@ class Runs(Background):
         shortcut = active.shortcut(self.inventory, self.login, silent=self.silent(), resting=self.resting())
         shortcut.as_of, shortcut.changed_at = as_of, self._changed_at
         shortcut.upkeep = any(one.run.upkeep and not one.is_queued() for one in self._active.values())
-        if active.scope and active.scope.vms and not active.run.check:
+        if active.scope and active.needs_upkeep:
             self._upkeep.add(active.scope.new)
         active.folder.begin()
         try:
@@ -381,7 +381,7 @@ class Runs(Background):
             self._changed_at = time.time()
         if run.upkeep and not run.change:
             self._upkeep.end(done=run.state == RunState.DONE)
-        elif active.calls and active.scope and active.scope.vms and not run.check:
+        elif active.calls and active.needs_upkeep:
             self._upkeep.add(())
         self._settle(run)
         if not run.check:

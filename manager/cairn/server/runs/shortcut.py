@@ -45,6 +45,8 @@ class Edited(NamedTuple):
     variables: list[str]
     # The images that come back from the trash first, each with `pool`, `name` and `id`.
     restored: Sequence[dict[str, str]] = ()
+    # If it changes nothing but labels: the VMs whose records get these.
+    labelled: list[str] | None = None
 
 
 class Reach(NamedTuple):
@@ -76,6 +78,7 @@ class Scope(BaseModel):
     self_contained: bool  # it only sets such variables, of VMs that the inventory had
     ruled: bool  # one of the VMs is in an isolated network or has security groups, now or until now
     restored: list[dict[str, str]]
+    only_labels: bool = False  # it needs no plan, and nothing follows from it
 
 
 class Shortcut(BaseModel):
@@ -98,6 +101,7 @@ class Shortcut(BaseModel):
     scope: Scope | None = None
     sources: Excerpt | list[str] = []
     before: Excerpt | list[str] = []  # the inventory without the change; only for a check, or if disks move
+    labels: list[dict[str, Any]] = []  # the options of the step vm_labels, if that is all
     foreseen: Foreseen | None = None
     facts: Path = Path()  # where the nodes' last answers are kept
     changed_at: float = 0  # when a playbook has last changed nodes
@@ -155,6 +159,9 @@ def related(declared: Declared, vms: Collection[str]) -> list[str]:
 
 def scope_of(about: Sequence[str], edited: Edited, before: Declared, after: Declared) -> Scope | None:
     """Return what a change is about; None if it is more than some VMs, or than images."""
+    if edited.labelled is not None:
+        nothing: dict[str, Any] = {name: [] for name in ("new", "related", "powered", "images", "restored")}
+        return Scope(vms=edited.labelled, self_contained=True, ruled=False, only_labels=True, **nothing)
     vms = [name for name in about if name in before.vms or name in after.vms]
     only_images = set(edited.variables) == {IMAGES} and not vms
     if (len(vms) < len(about) or not about) and not only_images:
@@ -177,6 +184,8 @@ def scope_of(about: Sequence[str], edited: Edited, before: Declared, after: Decl
 
 def shared_things(scope: Scope, after: Declared) -> tuple[frozenset[str], frozenset[str]]:
     """Return what a change makes beside its VMs, and what it needs to be finished."""
+    if scope.only_labels:
+        return frozenset(), frozenset()
     nics = [] if scope.self_contained else [nic for vm in scope.vms for nic in nics_of(after, vm)]
     pools = {ADDRESSES} if any(map(after.pool_of, nics)) else set()
     pools |= {PAIRS} if any(map(after.has_pair, scope.new)) else set()

@@ -23,6 +23,7 @@ from cairn.server.access import CurrentUser, check_role, csrf_token, declared_fo
 from cairn.server.access.rights import TENANTS
 from cairn.server.audit import trail
 from cairn.server.inventory import Declared
+from cairn.server.labels import groups_for, labelled, tags_for
 from cairn.server.manager import Manager, Parts
 from cairn.server.overview import Overview
 from cairn.server.peers.addresses import below
@@ -88,6 +89,16 @@ class View:
     def declared(self) -> Declared:
         """The inventory; a tenant's has only the tenant's VMs."""
         return declared_for(self.user, self.parts.inventory.declared())
+
+    @cached_property
+    def tags(self) -> dict[str, list[str]]:
+        """The tags that the user may see, with their VMs."""
+        return tags_for(self.user, self.parts.inventory.declared())
+
+    @cached_property
+    def groups(self) -> dict[str, list[str]]:
+        """The same for groups."""
+        return groups_for(self.user, self.parts.inventory.declared())
 
     @cached_property
     def history(self) -> list[Entry]:
@@ -159,7 +170,7 @@ class View:
         found = next((vm for vm in self.state.vms if vm.name == name), None)
         if not found and name not in self.declared.vms:
             raise Missing(f"There is no VM {name}.")
-        return found or Vm(name=name, state=VmState.UNKNOWN)
+        return labelled(found or Vm(name=name, state=VmState.UNKNOWN), self.declared)
 
     def node(self, name: str) -> Node:
         """Return a node."""

@@ -17,7 +17,7 @@ from ...verbs import migrations, nodes
 from ...verbs.snapshots import SHUTDOWN_HELP
 from ...verbs.table import VERBS
 from ...verbs.verb import REQUIRED, Answer, Parameter, Verb, names_in
-from . import show, vms
+from . import selection, show, vms
 
 ABOUT = """\
 Look at this cairn.hci cluster and operate it, as root on any node. This needs no manager.
@@ -26,6 +26,7 @@ MORE = """\
 examples:
   cairn vm list
   cairn vm console web1
+  cairn vm stop --tag test
   cairn vm migrate web1 db1 --to node3
   cairn run snapshot --vms web1 --snapshot before-upgrade
   cairn node drain node2
@@ -44,12 +45,14 @@ STATES = ("running", "paused", "migrating", "starting", "stopping", "stopped", "
 EDITS = {
     ("vm", "add"): "add the VM to the group vms, and run site.yml",
     ("vm", "edit"): "change the variables of the VM, and run site.yml",
+    ("vm", "tag"): "change vm_tags, and run site.yml",
     ("vm", "remove"): "give the VM vm_state: absent, and run site.yml",
     ("vm", "declare"): "add the VM to the group vms, and run site.yml",
     ("vm", "rename"): "rename the VM, and run playbooks/vm/rename.yml",
     ("vm", "clone"): "run playbooks/vm/clone.yml, and add the new VM",
     ("node", "confirm"): "add the node to the group nodes, and run site.yml",
     ("node", "remove"): "run playbooks/remove_node.yml, and take the node out",
+    ("group",): "change the groups, and run site.yml",
     ("image",): "change vm_images, and run site.yml",
     ("network",): "change the variables of the networks, and run site.yml",
     ("changes",): "commit your change, and run site.yml",
@@ -59,6 +62,7 @@ ELSEWHERE = {
     ("alerts",),
     ("changes", "list"),
     ("changes", "show"),
+    ("group", "list"),
     ("image", "list"),
     ("image", "uploads"),
     ("network", "list"),
@@ -69,6 +73,7 @@ ELSEWHERE = {
     ("vm", "backup"),
     ("vm", "settings"),
     ("vm", "show"),
+    ("vm", "tags"),
 }
 SNAPSHOTS = ("snapshot", "snapshots", "rollback")
 # Other words that people will try for these.
@@ -141,25 +146,34 @@ def with_shutdown(own: ArgumentParser) -> None:
     own.add_argument("--shutdown-timeout", type=seconds, metavar="SECONDS", help=SHUTDOWN_HELP)
 
 
+def with_vms(own: ArgumentParser) -> None:
+    """Add the arguments of commands that need VMs."""
+    own.add_argument("vms", nargs="*", metavar="VM")
+    selection.add_options(own)
+    own.set_defaults(needs_vms=own)
+
+
 def add_vms(top: Any) -> None:
     """Add `cairn vm`."""
     parent = group(top, "vm", "Virtual machines: list, console, power, migrate.")
     own = command(parent, "list", show.list_vms)
     own.add_argument("--node", help="Only those on this node.")
     own.add_argument("--state", choices=STATES, help="Only those in this state.")
+    selection.add_options(own)
+    own.set_defaults(vms=None)
     command(parent, "console", vms.console).add_argument("vm", metavar="VM")
     for name, (power, text) in POWERS.items():
         own = command(parent, name, vms.power, text)
-        own.add_argument("vms", nargs="+", metavar="VM")
+        with_vms(own)
         own.set_defaults(power=power)
         if name == "start":
             own.add_argument("--from-cd", action="store_true", help="From the first CD, this time only.")
         if name in ("start", "stop", "restart"):
             with_shutdown(own)
     own = with_timeout(verb_command(parent, "migrate", migrations.migrate), "migrate_timeout")
-    own.add_argument("vms", nargs="+", metavar="VM")
+    with_vms(own)
     own.add_argument("--to", metavar="NODE", help="The default is Pacemaker's choice.")
-    verb_command(parent, "cancel-migration", migrations.cancel_migration).add_argument("vms", nargs="+", metavar="VM")
+    with_vms(verb_command(parent, "cancel-migration", migrations.cancel_migration))
 
 
 def add_nodes(top: Any) -> None:
@@ -181,14 +195,19 @@ def add_option(own: ArgumentParser, one: Parameter) -> None:
         details |= {"type": seconds, "metavar": "SECONDS"}
     elif one.kind == list[str]:
         details["type"] = names
-    own.add_argument(f"--{one.name.replace('_', '-')}", **details)
+    own.add_argument(f"--{one.name.replace('_', '-')}", **details | ({"required": False} if one.name == "vms" else {}))
+    if one.name == "vms":
+        selection.add_options(own)
+        own.set_defaults(needs_vms=own if details["required"] else None)
 
 
 def add_verbs(top: Any) -> None:
     """Add `cairn run`, with the verbs that have no words of their own."""
     verbs = [verb for verb in VERBS.values() if verb.below_run]
     parent = group(top, "run", f"Other tasks: {', '.join(['snapshots', *(verb.name for verb in verbs)])}.")
-    command(parent, "snapshots", vms.list_snapshots).add_argument("--vms", type=names, help="All by default.")
+    own = command(parent, "snapshots", vms.list_snapshots)
+    own.add_argument("--vms", type=names, help="All by default.")
+    selection.add_options(own)
     for verb in verbs:
         own = verb_command(parent, verb.name, verb)
         for parameter in verb.parameters():
@@ -207,3 +226,11 @@ def build() -> ArgumentParser:
     add_verbs(top)
     command(top, "tasks", show.list_tasks).add_argument("--vm", help="Only those of this VM.")
     return parser
+
+
+def parse(words: list[str]) -> Namespace:
+    """Return what the words say, or end with their usage."""
+    given = build().parse_args(words)
+    if (own := getattr(given, "needs_vms", None)) and not (given.vms or given.tag or given.group):
+        own.error("name a VM, or give --tag or --group")
+    return given

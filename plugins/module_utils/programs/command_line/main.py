@@ -19,7 +19,7 @@ from ...base.command import say
 from ...base.problem import Problem
 from ...base.resource import LISTENERS, WARNINGS, Refusal, ResourceError
 from ...verbs.verb import REFUSED, Answer
-from . import grammar
+from . import grammar, selection
 
 # As those of the manager's command; argparse ends with 2.
 FAILED, DECLINED, UNREACHABLE, FORBIDDEN = 1, 3, 4, 5
@@ -65,12 +65,13 @@ def perform(words: list[str]) -> int:
     if way := grammar.way_to(words):
         show(Answer(None, [], [Problem(REFUSED, text=way)]), Namespace(json="--json" in words))
         return DECLINED
-    given = grammar.build().parse_args(words or ["--help"])
+    given = grammar.parse(words or ["--help"])
     if os.geteuid():
         show(Answer(None, [], [Problem("forbidden", text="cairn needs root on a node; use sudo.")]), given)
         return FORBIDDEN
     LISTENERS.append(Progress())
     try:
+        selection.select(given)
         answer = given.work(given)
     except ResourceError as error:
         show(Answer(None, [], error.problems()), given)

@@ -26,6 +26,7 @@ from ...cluster.health import pacemaker as rules
 from ...cluster.health.pools import pool_cells, pool_problems, seen_pools
 from ...cluster.health.work import work_problems
 from ...cluster.operations import claims
+from ...cluster.operations.labels import NONE
 from ...cluster.pacemaker import sleep
 from ...cluster.state.health import interrupted_work
 from ...cluster.state.pacemaker import state
@@ -38,6 +39,7 @@ from ...engines.libvirt.state import state_of
 from ...engines.node.members import members
 from ...engines.store.opener import open_store
 from ...verbs.verb import REFUSED, Answer
+from . import selection
 from .common import context, table
 
 # For one connection, and for all answers of one round.
@@ -174,9 +176,9 @@ class Picture:
         ]
 
 
-def warned() -> Picture:
+def warned(**more: Callable[[], object]) -> Picture:
     """Return the picture for a list, and warn of what is missing in it."""
-    picture = Picture()
+    picture = Picture(**more)
     for text in picture.problems:
         warn(text)
     return picture
@@ -212,12 +214,15 @@ def check_names(kind: str, names: Iterable[str], known: list[Object]) -> None:
 
 def list_vms(given: Namespace) -> Answer:
     """List the VMs."""
-    picture = warned()
+    picture = warned(Tags=selection.labels)
     if given.node is not None:
         check_names("node", [given.node], picture.nodes())
     vms = [one for one in picture.vms() if given.node in (None, one["node"]) and given.state in (None, one["state"])]
-    rows = [(vm["name"], vm["state"], vm["node"], vm["vcpus"], vm["memory"] and human(vm["memory"])) for vm in vms]
-    return Answer(vms, table("VM,State,Node,CPUs,Memory", rows))
+    labels = picture.answers.get("Tags", {})
+    vms = [one | labels.get(one["name"], NONE) for one in vms if given.vms is None or one["name"] in given.vms]
+    sizes = [(vm["name"], vm["state"], vm["node"], vm["vcpus"], vm["memory"] and human(vm["memory"])) for vm in vms]
+    rows = [(*row, " ".join(vm["groups"]), " ".join(vm["tags"])) for row, vm in zip(sizes, vms, strict=True)]
+    return Answer(vms, table("VM,State,Node,CPUs,Memory,Groups,Tags", rows))
 
 
 def list_nodes(_given: Namespace) -> Answer:

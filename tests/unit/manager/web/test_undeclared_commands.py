@@ -31,7 +31,7 @@ def test_stop_and_declare(cairn: Cairn, desk: Desk, capsys: pytest.CaptureFixtur
 
 
 def test_remove(cairn: Cairn, desk: Desk) -> None:
-    vm.remove("new9", delete_disks=True, yes=True, wait=False)
+    vm.remove(["new9"], delete_disks=True, yes=True, wait=False)
     removed, added = cairn.changes()[:2]
     assert (added.edits[0].new, removed.edits[0].remove) == (True, True)
     assert removed.edits[0].settings == {"vm_delete_disks": True}

@@ -24,7 +24,7 @@ NODES = [
 VMS = [
     Vm(name="web1", state=VmState.RUNNING, node="node1", address="192.0.2.101", memory=2 * GIB, groups=["web-servers"]),
     Vm(name="db1", state=VmState.RUNNING, node="node1", memory=16 * GIB, nics=[Nic(network="lan")]),
-    Vm(name="old1", state=VmState.STOPPED),
+    Vm(name="old1", state=VmState.STOPPED, tags=["env:test", "running"], notes="{{ 6 * 7 }}"),
     Vm(name="inner1", state=VmState.STOPPED, address="10.1.0.2", isolated=True),
 ]
 STATE = State(at=datetime.now(UTC), nodes=NODES, vms=VMS)
@@ -80,6 +80,8 @@ def test_hosts_have_groups_for_what_they_do(manager: str, read: Read) -> None:
     assert groups["running"] == groups["on_node1"] == {"web1", "db1"}
     assert groups["stopped"] == {"old1", "inner1"}
     assert groups["web_servers"] == {"web1"}
+    assert groups["tag_env_test"] == groups["tag_running"] == {"old1"}
+    assert json.loads(done.stdout)["_meta"]["hostvars"]["old1"]["cairn"]["notes"] == {"__ansible_unsafe": "{{ 6 * 7 }}"}
     variables = found["_meta"]["hostvars"]
     assert variables["web1"]["ansible_host"] == "192.0.2.101"
     assert variables["web1"]["cairn"]["memory"] == 2 * GIB

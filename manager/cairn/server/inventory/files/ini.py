@@ -50,6 +50,25 @@ def add(text: str, group: str, names: Sequence[str]) -> str:
     return "\n".join([*lines[: own[-1] + 1], *new, *lines[own[-1] + 1 :]])
 
 
+def leave(text: str, group: str, name: str) -> str:
+    """Take a host out of a group. Its line goes to the group vms, with its variables."""
+    found = list(_read(text))
+    own = [line.strip() for line, section, host in found if (section, host) == (group, name)]
+    rest = "\n".join(line for line, section, host in found if (section, host) != (group, name))
+    is_listed = any((section, host) == ("vms", name) for _line, section, host in found)
+    moving = [line for line in own if line != name or not is_listed]
+    return add(rest, "vms", moving) if moving else rest
+
+
+def drop_group(text: str, group: str) -> str:
+    """Remove a group that has no hosts."""
+    return "\n".join(
+        line
+        for line, section, _host in _read(text)
+        if not (SECTION.match(line) if section == group else section.endswith(":children") and line.strip() == group)
+    )
+
+
 def rename(text: str, old: str, new: str) -> str:
     """Give a host another name in each of its lines."""
     return "\n".join(line.replace(old, new, 1) if host == old else line for line, _section, host in _read(text))

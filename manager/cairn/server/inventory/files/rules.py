@@ -30,7 +30,7 @@ def objection(edit: Edit, declared: Declared, renamed: str = "") -> str:
         if host in declared.groups or not declared.variables(host):
             raise Missing(f"The inventory has no VM or node {host}.")
         if edit.group != "vms" and host not in declared.groups.get(edit.group, ()):
-            return f"{host} is not in {edit.group}, and only a new host gets a group here; move it with git."
+            return f"{host} is not in {edit.group}, and `group` is only for a new host; use `join`."
         return ""
     return _objection_to_new(edit, declared, renamed)
 

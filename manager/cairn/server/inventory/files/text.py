@@ -54,6 +54,19 @@ def _represent_text(dumper: yaml.SafeDumper, text: str) -> yaml.Node:
     return dumper.represent_scalar("tag:yaml.org,2002:str", text, style=None if text.isprintable() else '"')
 
 
+def _represent_node(dumper: yaml.SafeDumper, node: yaml.Node) -> yaml.Node:
+    """A value that moves within the inventory stays what it is, such as a template or an encrypted text."""
+    if isinstance(node, yaml.MappingNode):
+        entries = [(_represent_node(dumper, key), _represent_node(dumper, item)) for key, item in node.value]
+        return yaml.MappingNode(node.tag, entries)
+    if isinstance(node, yaml.SequenceNode):
+        return yaml.SequenceNode(node.tag, [_represent_node(dumper, item) for item in node.value])
+    if node.tag.endswith(":null"):
+        return dumper.represent_none(None)
+    return yaml.ScalarNode(node.tag, node.value, style=None if node.value.isprintable() else '"')
+
+
+Dumper.add_multi_representer(yaml.Node, _represent_node)
 Dumper.add_representer(str, _represent_text)
 Dumper.add_representer(Encrypted, lambda dumper, text: dumper.represent_scalar("!vault", str(text), style='"'))
 

@@ -91,13 +91,12 @@ def points(view: View, name: str) -> dict[str, Any]:
 @router.get("/vms/{name}/saved")
 def show(view: Look, name: str, day: str = "") -> Response:
     """List all snapshots and backups, or those of one day, with what can be done with each."""
-    view.vm(name)
-    saved = view.parts.cluster.saved(name)
+    protected, saved = view.vm(name).protected, view.parts.cluster.saved(name)
     found: list[Snapshot | Backup] = [*saved.snapshots, *saved.backups]
     found.sort(key=lambda one: one.at, reverse=True)
     shown = [one for one in found if day in ("", str(view.clock.at(one.at).date()))]
     rows = [_row(view, name, one) for one in shown]
-    return drawer(view, "saved", name, name=name, rows=rows, more=len(found) - len(rows), day=day)
+    return drawer(view, "saved", name, name=name, rows=rows, more=len(found) - len(rows), day=day, protected=protected)
 
 
 def _row(view: View, name: str, one: Snapshot | Backup) -> dict[str, Any]:

@@ -9,7 +9,7 @@ from fastapi.responses import RedirectResponse, Response
 
 from cairn.server.web.entries import under_way
 from cairn.server.web.pages.setup import subjects
-from cairn.server.web.pages.vmlist import known, status
+from cairn.server.web.pages.vmlist import is_found, known, status
 from cairn.server.web.search import Search, entries
 from cairn.server.web.view import Look
 from cairn.words import matches
@@ -31,7 +31,7 @@ def search(view: Look, text: str = "") -> Response:
     if len(same := [vm for vm in others if vm.name == name]) == 1:
         return RedirectResponse(view.within(same[0].cluster, f"/vms/{name}"), 303)
     busy = under_way(view)
-    found = [vm for vm in vms if name and matches(text, vm.name, vm.address)]
+    found = [vm for vm in vms if name and is_found(vm, text)]
     context = {
         "text": text,
         "subjects": [one for one in subjects(view) if name and matches(text, one.title, one.text)],

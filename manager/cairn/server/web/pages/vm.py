@@ -39,6 +39,7 @@ SETTINGS = {
     "CDs": ["vm_cdroms"],
     "Backups": ["vm_backup", "vm_backup_keep", "vm_backup_test"],
     "Snapshots": ["vm_snapshots"],
+    "Protected": ["vm_protected"],
 }
 OFF = (VmState.STOPPED, VmState.FAILED, VmState.UNKNOWN)
 router = APIRouter()
@@ -253,6 +254,7 @@ def settings(view: View, name: str) -> dict[str, Any]:
         "CDs": (names([one for one in get["vm_cdroms"] if one]) or "none", ""),
         "Backups": (get["vm_backup"], "" if get["vm_backup"] == "never" else f"keeps {_counts(get['vm_backup_keep'])}"),
         "Snapshots": (_counts(get["vm_snapshots"]) + " by schedule", ""),
+        "Protected": ("yes", "against removal, rollback and restore") if get["vm_protected"] else ("no", ""),
     }
     if not _has_repository(view):
         texts["Backups"] = ("none", "the cluster has no repository for them")
@@ -262,6 +264,7 @@ def settings(view: View, name: str) -> dict[str, Any]:
     places = [(each.file, each.line) for each in declared.settings(name) if each.file and not each.group]
     return {
         "name": name,
+        "vm": view.vm(name),
         "settings": [(title, *texts[title], ",".join(variables)) for title, variables in shown],
         "place": min(places, default=None),
         "last": next(iter(view.parts.inventory.log(name, limit=1)), None),

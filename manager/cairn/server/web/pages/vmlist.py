@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from typing import Annotated, Any
-from urllib.parse import urlencode
+from urllib.parse import parse_qsl, urlencode
 
 from fastapi import APIRouter, Query
 from fastapi.responses import RedirectResponse, Response
@@ -11,6 +11,8 @@ from pydantic import BaseModel
 
 from cairn.errors import Missing, Refused
 from cairn.models import Role, Vm, VmState
+from cairn.server.inventory.files.groups import groups_of_vms
+from cairn.server.labels import labelled, selected
 from cairn.server.web.entries import under_way
 from cairn.server.web.entry import Entry
 from cairn.server.web.live import part
@@ -35,15 +37,23 @@ COLUMNS = {
 # What can be done with a selection: a state of the power, or a verb.
 POWER = {"running": "Start", "stopped": "Stop", "restarted": "Restart"}
 VERBS = {"migrate": "Migrate", "snapshot": "Snapshot", "backup": "Back up"}
-UNFILTERED = {"address": "vms", "text": "", "state": "", "node": "", "sort": "", "choices": CHOICES, "columns": COLUMNS}
+LABELS = {"tags": "Tags", "groups": "Groups"}
+FILTERS = ("text", "state", "node", "tag", "group", "sort")
+UNFILTERED = {"address": "vms", "choices": CHOICES, "columns": COLUMNS, **dict.fromkeys(FILTERS, "")}
 router = APIRouter()
 
 
-def known(view: View) -> list[Vm]:
-    """Return all VMs, also those that are declared but were never created."""
-    there = {vm.name for vm in view.state.vms}
-    new = [name for name in view.declared.vms if name not in there]
-    return ordered([*view.state.vms, *(Vm(name=name, state=VmState.UNKNOWN) for name in new)])
+def known(view: View, only: set[str] | None = None) -> list[Vm]:
+    """Return all VMs or `only` some, also those that are declared but were never created."""
+    there = {vm.name: vm for vm in view.state.vms if only is None or vm.name in only}
+    new = (view.declared.vms.keys() if only is None else view.declared.vms.keys() & only) - there.keys()
+    vms = [*there.values(), *(Vm(name=name, state=VmState.UNKNOWN) for name in new)]
+    return ordered(labelled(vm, view.declared) for vm in vms)
+
+
+def is_found(vm: Vm, text: str) -> bool:
+    """Whether a search finds a VM."""
+    return matches(text, vm.name, vm.address, vm.node, *vm.groups, *vm.tags, vm.notes)
 
 
 def chosen(vm: Vm, choice: str) -> bool:
@@ -85,6 +95,8 @@ class Shown(BaseModel):
     text: str = ""
     state: str = ""
     node: str = ""
+    tag: str = ""
+    group: str = ""
     sort: str = ""
     page: str = "1"
 
@@ -92,11 +104,12 @@ class Shown(BaseModel):
         """Return it for an address; with another filter or order, from the first page."""
         return urlencode(self.model_copy(update={"page": "1"} | more).model_dump(exclude_defaults=True))
 
-    def of(self, vms: list[Vm]) -> list[Vm]:
+    def of(self, view: View) -> list[Vm]:
         """Return the VMs of all pages."""
+        tags, groups = self.tag.split(), self.group.split()
+        vms = known(view, selected(view.parts.inventory.declared(), tags, groups) if tags or groups else None)
         found = [vm for vm in vms if chosen(vm, self.state) and self.node in ("", vm.node)]
-        found = [vm for vm in found if matches(self.text, vm.name, vm.address, vm.node, *vm.groups)]
-        return ordered(found, self.sort)
+        return ordered((vm for vm in found if is_found(vm, self.text)), self.sort)
 
 
 @router.get("/vms")
@@ -107,13 +120,17 @@ def index(view: Look, shown: Annotated[Shown, Query()]) -> Response:
 
 
 @router.get("/selection")
-def selection(view: Look, do: str = "", vms: Annotated[list[str] | None, Query()] = None) -> Response:
-    """Go on to the form that does something with the VMs that were ticked."""
-    if do not in POWER | VERBS:
+def selection(view: Look, do: str = "", vms: Annotated[list[str] | None, Query()] = None, every: str = "") -> Response:
+    """Go on to the form that does something with the VMs that were ticked, or with `every` one that a query finds."""
+    if do not in POWER | VERBS | LABELS:
         raise Missing("This can't be done with several VMs.")
+    if every:
+        vms = [vm.name for vm in Shown.model_validate(dict(parse_qsl(every))).of(view)]
     if not vms:
         raise Refused("No VM is selected; tick some in the list first.")
     named = ",".join(view.vm(name).name for name in vms)
+    if do in LABELS:
+        return RedirectResponse(f"/vms/{named}/{do}", 303)
     return RedirectResponse(f"/vms/{named}/power/{do}" if do in POWER else f"/do/{do}?{urlencode({'vms': named})}", 303)
 
 
@@ -132,14 +149,16 @@ def _actions(view: View, vms: list[Vm]) -> dict[str, str]:
     """Return what the user may do with a selection."""
     if not any(view.may(Role.OPERATE, vm.name) for vm in vms):
         return {}
-    return POWER | {verb: title for verb, title in VERBS.items() if view.whole or verb != "migrate"}
+    offered = POWER | VERBS | (LABELS if any(view.may(Role.CHANGE, vm.name) for vm in vms) else {})
+    return {do: title for do, title in offered.items() if view.whole or do not in ("migrate", "groups")}
 
 
 @part("vms")
 def table(view: View, **query: str) -> dict[str, Any]:
     """Fill in one page of the list."""
-    shown, vms, busy = Shown.model_validate(query), known(view), under_way(view)
-    found = shown.of(vms)
+    shown, busy = Shown.model_validate(query), under_way(view)
+    found, group = shown.of(view), shown.group
+    is_empty = view.declared.groups.get(group) == [] and view.whole and view.may(Role.CHANGE)
     last = max(-(-len(found) // PAGE), 1)
     number = min(max(int(shown.page) if shown.page.isdecimal() else 1, 1), last)
     rows = found[(number - 1) * PAGE : number * PAGE]
@@ -149,8 +168,10 @@ def table(view: View, **query: str) -> dict[str, Any]:
         "actions": _actions(view, rows),
         "first": (number - 1) * PAGE + 1,
         "found": len(found),
-        "all": len(vms),
-        "only": shown.node if not (shown.text or shown.state) else "",
+        "all": len(view.declared.vms) + sum(vm.name not in view.declared.vms for vm in view.state.vms),
+        "every": shown.query(sort="") if len(found) > len(rows) else "",
+        "empty_group": group if is_empty and group in groups_of_vms(view.declared) else "",
+        "only": shown.node if not (shown.text or shown.state or shown.tag or group) else "",
         "before": f"/vms?{shown.query(page=str(number - 1))}" if number > 1 else "",
         "after": f"/vms?{shown.query(page=str(number + 1))}" if number < last else "",
     }

@@ -17,12 +17,12 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.base import applying, resource
 from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import migration
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations import claims
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations import claims, records
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cli, moves
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.state import ceph as look_ceph
 from ansible_collections.cairn.hci.plugins.module_utils.engines.node import lock, members
 from ansible_collections.cairn.hci.plugins.module_utils.engines.store import ceph
-from ansible_collections.cairn.hci.plugins.module_utils.programs.command_line import grammar, main, show, vms
+from ansible_collections.cairn.hci.plugins.module_utils.programs.command_line import grammar, main, selection, show, vms
 from ansible_collections.cairn.hci.plugins.module_utils.verbs import nodes
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.verb import Answer
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import programs
@@ -58,6 +58,7 @@ def cairn(living, monkeypatch, tmp_path, capsys):
     monkeypatch.setattr(show, "domains_of", domains)
     monkeypatch.setattr(look_ceph, "health", lambda _options: {"status": "HEALTH_OK", "checks": {}})
     monkeypatch.setattr(show, "open_store", claims.open_store)
+    monkeypatch.setattr(selection, "open_store", claims.open_store)
     monkeypatch.setattr(lock, "is_lockable", lambda: True)
     monkeypatch.setattr(nodes, "is_admin", lambda: True)
     monkeypatch.setattr(ceph, "apply", lambda _kind, _options, new: run.noout.append((new[0]["node"], new[0]["state"])))
@@ -86,6 +87,19 @@ def test_the_lists(cairn, living):
     assert cairn("status")[1].startswith(
         "node3 is not in the cluster; see 'systemctl status pacemaker' on it.\nc is not"
     )
+
+
+def test_vms_are_selected_by_tag_and_group(cairn, monkeypatch):
+    labels = {"a": {"tags": ["prod"], "groups": ["web"]}, "b": {"tags": ["prod"]}}
+    records.change(cairn.store.store, labels, lambda found: found.update(labels))
+    assert [one["name"] for one in json.loads(cairn("vm list --tag prod --json")[1])] == ["a", "b"]
+    assert cairn("vm list --tag prod --group web")[1].splitlines()[1].split()[-2:] == ["web", "prod"]
+    monkeypatch.setattr(vms, "run", lambda _verb, given: Answer(None, given.vms))
+    assert cairn("vm migrate c --group web")[1].split() == ["c", "a"]
+    assert cairn("run snapshot --tag prod")[1].split() == ["a", "b"]
+    assert cairn("run snapshots --tag other") == (3, "", "No VM matches other; see 'cairn vm list'.\n")
+    with pytest.raises(SystemExit, match="2"):
+        cairn("vm stop")
 
 
 def test_the_status_and_the_tasks_say_what_waits(cairn, living):
