@@ -41,7 +41,9 @@ options:
         default. A list or dictionary is replaced as a whole.
     type: dict
   groups:
-    description: All groups of the inventory that each VM of the task is in. By default, they stay as they are.
+    description:
+      - All groups of the inventory that list each VM of the task; it leaves the others. One that doesn't exist is
+        created. By default, a VM's groups stay as they are.
     type: list
     elements: str
   state:

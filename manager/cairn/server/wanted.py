@@ -7,6 +7,8 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.labels import VARIABLES as LABELS
+
 from cairn.errors import Conflict, Forbidden, Missing, Refused
 from cairn.limits import EDITS
 from cairn.models import Change, ChangeState, Difference, Edit, Fate, Outcome, Problem, Role, RunState, User, Wanted
@@ -25,6 +27,8 @@ from cairn.server.inventory.networks.parts import differences
 from cairn.server.manager import Manager
 
 Subject = tuple[str, str]  # the kind and the name of an object
+POWER = "vm_power"
+OF_NETWORKS = {kind.variable for kind in KINDS.values()}
 UNFINISHED = (ChangeState.APPLYING, ChangeState.FAILED, ChangeState.READY, ChangeState.CHECKING)
 
 
@@ -51,7 +55,7 @@ class Request:
         found.add_networks(self.wanted.networks)
         found.add_vms(self.wanted.vms)
         self._check_strangers(found.objects, declared)
-        earlier = list(self._unfinished(found.objects))
+        earlier = list(self._unfinished(found))
         changes = [self._change(found.edits, declared, check=check)] if found.edits else []
         changed = bool(changes) or any(one.state != ChangeState.APPLYING for one in earlier)
         changes += [one if check else self._resume(one) for one in earlier]
@@ -76,13 +80,14 @@ class Request:
         parts, user = self.parts, self.user
         if len(edits) > EDITS:
             raise Refused(f"This changes {len(edits):,} VMs, and the limit is {EDITS:,}; make several requests.")
-        if homeless := [one.host for one in edits if user.vms is not None and one.new and one.group not in user.groups]:
+        homeless = [one.host for one in edits if one.new and not one.whole_group and one.group not in user.groups]
+        if homeless and user.vms is not None:
             raise Forbidden(f"You have no VM {homeless[0]}. To create it, name one of your groups in its groups.")
         check_edits(parts.users, user, edits)
         change = parts.changes.propose([like_original(parts.inventory, edit) for edit in edits], user)
         try:
             base = parts.inventory.declared(parts.inventory.history.get(change.id).base)
-            if change.state != ChangeState.FAILED and any(differs(one.host, declared, base) for one in edits):
+            if change.state != ChangeState.FAILED and any(_differs(one.host, declared, base) for one in edits):
                 raise Overtaken("Somebody else has changed the same meanwhile; ask again.")
             change = self._predicted(change)
             if not check:
@@ -107,14 +112,17 @@ class Request:
 
     # -- earlier changes
 
-    def _unfinished(self, objects: Sequence[Difference]) -> Iterator[Change]:
+    def _unfinished(self, found: Comparison) -> Iterator[Change]:
         """Yield the changes that the cluster still lacks of objects which the inventory has as they are wanted."""
-        users, named = self.parts.users, {(one.kind, one.name) for one in objects}
-        edited = {(one.kind, one.name) for one in objects if one.fate not in (Fate.UNCHANGED, Fate.PROTECTED)}
+        users, named = self.parts.users, {(one.kind, one.name) for one in found.objects}
+        edited = {(one.kind, one.name) for one in found.objects if one.fate not in (Fate.UNCHANGED, Fate.PROTECTED)}
+        is_plain = all(one.settings.keys() <= {POWER, *LABELS} and not (one.new or one.remove) for one in found.edits)
         for record in self._latest_open():
             removed = {(VM, vm) for vm in self._removed_by_tags(record)}
             subjects = self._subjects(record)
-            if subjects.isdisjoint((named | removed) - edited):
+            # The new change does the rest of an earlier one, unless it only starts, stops or labels VMs.
+            finished = set() if is_plain and not progress.is_plain(record) else edited
+            if subjects.isdisjoint((named | removed) - finished):
                 continue
             # For a tenant, the VMs of others don't exist.
             own = any(name in (self.user.vms or ()) for _kind, name in subjects & named)
@@ -131,14 +139,17 @@ class Request:
 
     def _latest_open(self) -> Iterator[Record]:
         """Yield the changes that are the last one of a host, and whose run has not ended well."""
-        powered = {vm.name for vm in self.wanted.vms if "vm_power" in vm.settings}
-        seen: set[object] = set()
+        powered = {vm.name for vm in self.wanted.vms if POWER in vm.settings}
+        seen: set[tuple[str, str]] = set()
         for record in (one for one in self.parts.inventory.history.list() if one.merged and not one.users):
-            # A start or stop does nothing of an earlier change, and only counts if the power is asked for.
-            power = progress.how(record)[0] == "power"
-            hosts = {(host, "vm_power") for host in hosts_of(record) if host in powered} if power else _parts(record)
+            labelled = {(host, "labels") for host, _variable in _parts(record)}
+            if progress.how(record)[0] == "power":  # It only counts if the power is asked for.
+                hosts = {(host, POWER) for host in hosts_of(record) if host in powered}
+            else:
+                hosts = labelled if progress.is_plain(record) else _parts(record)
+                seen |= set() if progress.is_plain(record) else labelled
             is_last = not hosts <= seen
-            seen |= hosts | {(edit.host, "vm_power") for edit in record.edits if "vm_power" in edit.settings}
+            seen |= hosts | {(edit.host, POWER) for edit in record.edits if POWER in edit.settings}
             if is_last and not record.applied and not self._has_run(record):
                 yield record
 
@@ -170,9 +181,11 @@ class Request:
         return self._seen(change.id)
 
 
+def _differs(host: str, before: Declared, after: Declared) -> bool:
+    return differs(host, before, after) or before.order.get(host) != after.order.get(host)
+
+
 def _parts(record: Record) -> set[tuple[str, str]]:
     """Return the hosts of a change, each with its variables for networks, or else with an empty one."""
-    variables = {kind.variable for kind in KINDS.values()}
-    return {
-        (host, name) for one in record.edits for host in one.hosts for name in variables & set(one.settings) or [""]
-    }
+    edits = (one for one in record.edits if not (one.whole_group and one.regroups))
+    return {(host, name) for one in edits for host in one.hosts for name in OF_NETWORKS & set(one.settings) or [""]}

@@ -6,6 +6,7 @@ import json
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import cached_property
 from hashlib import sha256
 from typing import Any
 
@@ -13,8 +14,11 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import che
 
 from cairn.errors import Refused
 from cairn.models import Difference, Edit, Fate, NetworkEdit, NetworkKind, Problem, Wanted, WantedNetwork, WantedVm
-from cairn.server.inventory.declared import SHARED, Declared
+from cairn.server.inventory.declared import IMPLYING, SHARED, Declared
+from cairn.server.inventory.files import ini
 from cairn.server.inventory.files.edits import merged
+from cairn.server.inventory.files.groups import groups_of_vms
+from cairn.server.inventory.inherited import inherited
 from cairn.server.inventory.inventory import Inventory, understood
 from cairn.server.inventory.networks.edits import edits_for
 from cairn.server.inventory.networks.kinds import KINDS
@@ -33,9 +37,9 @@ def etag(declared: Declared, kind: str, name: str) -> str:
     return f'"{sha256(json.dumps(found, sort_keys=True).encode()).hexdigest()[:32]}"' if found else ""
 
 
-def tagged(declared: Declared, tags: Collection[str]) -> list[str]:
-    """Return the VMs that have all of some tags."""
-    return [name for name, vm in declared.vms.items() if set(tags) <= set(vm.get("vm_tags") or ())]
+def tagged(declared: Declared, tags: Collection[str]) -> set[str]:
+    """Return the VMs that have all of some tags. Give at least one."""
+    return set.intersection(*(set(declared.tags.get(tag, ())) for tag in tags))
 
 
 def check_unique(wanted: Wanted) -> None:
@@ -67,9 +71,9 @@ class Comparison:
         for vm in vms:
             if vm.name:
                 (self._remove if vm.state == "absent" else self._establish)(vm)
-            for name in [name for name in tagged(self.declared, vm.tags) if name not in seen] if vm.tags else ():
+            for name in sorted(tagged(self.declared, vm.tags) - seen) if vm.tags else ():
                 seen.add(name)
-                if self.declared.vms[name].get("vm_protected"):
+                if self.declared.vms[name]["vm_protected"]:
                     self._note(Difference(name=name, fate=Fate.PROTECTED))
                 else:
                     self._remove(vm.model_copy(update={"name": name}))
@@ -84,16 +88,51 @@ class Comparison:
         given = understood(Edit(host=vm.name, settings=vm.settings)).settings
         wanted = {name: self._as_read(name, value) for name, value in given.items()}
         if vm.name not in self.declared.vms:
-            settings = {name: value for name, value in wanted.items() if value is not None}
-            edit = Edit(host=vm.name, new=True, settings=settings, group=(vm.groups or ["vms"])[0])
-            return self._note(Difference(name=vm.name, fate=Fate.CREATED, after=settings), edit)
-        now, wanted = self.declared.vms[vm.name], {"vm_state": "present"} | wanted
+            return self._create(vm, {name: value for name, value in wanted.items() if value is not None})
+        now, had = self.declared.vms[vm.name], self.declared.labels(vm.name)["groups"]
+        wanted = {"vm_state": "present"} | wanted
         settings = {name: value for name, value in wanted.items() if not self._holds(vm.name, name, value)}
-        if not settings:
+        edit = Edit(host=vm.name, settings=settings)
+        if vm.groups is not None:
+            edit.join = self._made(group for group in vm.groups if group not in self.declared.order[vm.name])
+            edit.leave = [group for group in had if group not in vm.groups and self._can_leave(vm.name, group)]
+        if not (settings or edit.regroups):
             return self._note(Difference(name=vm.name, fate=Fate.UNCHANGED))
         before = {name: self.declared.lean(name, now.get(name)) for name in settings}
         found = Difference(name=vm.name, fate=Fate.CHANGED, before=before, after=settings)
-        return self._note(found, Edit(host=vm.name, settings=settings))
+        if edit.regroups:
+            found.before["groups"], found.after["groups"] = had, sorted({*had, *edit.join} - {*edit.leave})
+        if edit.regroups or IMPLYING & settings.keys():  # What holds now may not hold afterwards.
+            edit.settings = {name: wanted[name] for name in given if wanted[name] is not None} | settings
+        return self._note(found, edit)
+
+    def _create(self, vm: WantedVm, settings: dict[str, Any]) -> None:
+        groups = [group for group in vm.groups or () if group != "vms"]
+        homes = (one for one in groups if one in self._groups and "vms" in inherited(self.inventory, one).groups)
+        edit = Edit(host=vm.name, new=True, settings=settings, group=next(homes, "vms"))
+        edit.join = self._made(group for group in groups if group != edit.group)
+        after = settings | ({"groups": groups} if groups else {})
+        self._note(Difference(name=vm.name, fate=Fate.CREATED, after=after), edit)
+
+    @cached_property
+    def _groups(self) -> list[str]:
+        return groups_of_vms(self.declared)
+
+    def _made(self, groups: Iterable[str]) -> list[str]:
+        """Return some groups, after adding an edit for each one that doesn't exist."""
+        found = list(dict.fromkeys(groups))
+        new = (Edit(host=group, whole_group=True, new=True) for group in found if group not in self.declared.groups)
+        self.edits += [edit for edit in new if edit not in self.edits]
+        return found
+
+    def _can_leave(self, vm: str, group: str) -> bool:
+        """Whether a group lists a VM itself, and is not only the parent of one that does."""
+        if group not in self._groups:
+            return False
+        layout = self.declared.layout_of([vm])
+        texts = (text for file in layout.sources() if ini.is_ini(file, text := layout.read(file)))
+        listed = any(entry.path[-3] == group for entry in (*layout.hosts.get(vm, ()), *layout.range_of(vm)))
+        return listed or any(ini.leave(text, group, vm) != text for text in texts)
 
     def _as_read(self, name: str, value: Any) -> Any:
         """Return a value as the inventory would give it back: 4GiB for 4G. A wrong one is left to the edit's checks."""

@@ -32,6 +32,7 @@ from cairn.server.texts import HIDDEN
 CONNECTION = ("ansible_host", "ansible_user")
 # What VMs choose from. It is no setting of a single one.
 SHARED = {"vm_images": "Images", "vm_flavours": "Flavours"}
+IMPLYING = {"vm_flavour", "vm_os"}  # They choose the values of other variables.
 
 
 @dataclass(frozen=True)

@@ -16,7 +16,7 @@ from cairn.models import ChangeState
 from cairn.server.inventory.reader import Reader
 
 from ..demo.manager import ROOT, demo_manager
-from ..demo.served import Served, serve
+from ..demo.served import Served, join, serve
 from . import test_cli
 from .conftest import Server
 from .test_handbook import HANDBOOK, examples
@@ -106,6 +106,16 @@ def test_the_requests(served: Served, shell: Any) -> None:
         *("ssh: new security group", "jump1: new VM", "jump1: memory 1 → 2 GiB"),
         *("jump1: removed", "ssh: security group removed"),
     ]
+
+
+@pytest.mark.slow
+def test_etags_pass_through_another_manager(served: Served, tmp_path: Path, reader: Reader) -> None:
+    with serve(demo_manager(tmp_path, reader)) as west:
+        join(served, "west", west)
+        with served.client(cluster="west") as client:
+            given = {"headers": {"If-Match": client.http.get("vms/web1").headers["ETag"]}}
+            answers = [client.http.put("vms/web1", json={"settings": {"vm_vcpus": cpus}}, **given) for cpus in (3, 4)]
+    assert [answer.status_code for answer in answers] == [202, 412]
 
 
 def test_the_module_needs_one_request_for_a_hundred_vms(

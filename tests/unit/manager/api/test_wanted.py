@@ -8,12 +8,13 @@ from typing import Any
 from unittest.mock import patch
 
 import pytest
-from cairn.models import ChangeState, Edit, Problem, RunState, Vm, VmState
+from cairn.models import ChangeState, Edit, Problem, RunState, Vm, VmState, WantedVm
+from cairn.server.changes.wanted import Comparison
 from cairn.server.manager import Manager
 from cairn.server.runs.folder import Folder
 from fastapi.testclient import TestClient
 
-from ..conftest import OPS1, Visit
+from ..conftest import HOSTS, OPS1, Bring, Visit
 
 SMALL = {"vm_memory": "512MiB", "vm_disks": [{"size": "4GiB"}]}
 
@@ -191,9 +192,48 @@ def test_asking_again_finishes_a_failed_change_but_no_more_than_is_asked(admin: 
     assert (failed["state"], "app1" in live(manager)) == ("failed", False)
     assert failed["id"] in ask(admin, "PUT vms/app1", 409, {"settings": SMALL})["text"]
     ask(admin, "PUT vms/web1", 200, {})
+    tags = [Edit(host=name, settings={"vm_tags": ["new"]}) for name in ("app1", "app2")]
+    manager.changes.apply(manager.changes.propose(tags, OPS1).id, OPS1)  # That does nothing of it.
     (again,) = ask(admin, "POST wanted", 202, wanted)["changes"]
     assert (again["id"], again["state"], "app1" in live(manager)) == (failed["id"], "applied", True)
     ask(admin, "POST wanted", 200, wanted)
+
+
+def test_a_vm_is_in_exactly_its_groups(admin: TestClient, manager: Manager) -> None:
+    steps = [("app1", ["shop", "nightly"]), ("app1", ["nightly"]), ("app2", ["nightly"]), ("app2", [])]
+    for cpus, (vm, groups) in enumerate(steps, 3):
+        wish = {"settings": SMALL | {"vm_vcpus": cpus}, "groups": groups}
+        ask(admin, f"PUT vms/{vm}", 202, wish)
+        ask(admin, f"PUT vms/{vm}", 200, wish)
+        assert manager.inventory.declared().labels(vm)["groups"] == sorted(groups)
+    ask(admin, "PUT vms/app1", 200, {})
+    ask(admin, "PUT vms/cairn", 200, {"groups": []})
+    assert "belongs to the cluster itself" in ask(admin, "PUT vms/app3", 422, {"groups": ["nodes"]})["text"]
+
+
+@pytest.mark.parametrize(
+    ("wish", "changes"),
+    [
+        ({"groups": ["inner"]}, False),  # It is in outer through that.
+        ({"groups": ["large"], "settings": {"vm_vcpus": 1}}, True),
+        ({"settings": {"vm_flavour": "big", "vm_vcpus": 1}}, True),
+    ],
+)
+def test_a_wanted_value_outlasts_another_group_or_flavour(bring: Bring, wish: Any, changes: bool) -> None:
+    more = """\
+    vm_flavours: {big: {vcpus: 8, memory: 8GiB}}
+  children:
+    outer: {children: {inner: {hosts: {web1: }}}}
+    large: {vars: {vm_vcpus: 4}, hosts: {db1: }}
+"""
+    inventory = bring({"hosts": HOSTS + more})
+    first = Comparison(inventory, inventory.declared())
+    first.add_vms([WantedVm(name="web1", **wish)])
+    draft = inventory.draft(first.edits)
+    second = Comparison(inventory, draft.after)
+    second.add_vms([WantedVm(name="web1", **wish)])
+    assert (bool(first.edits), draft.problems, second.edits) == (changes, [], [])
+    assert draft.after.vms["web1"]["vm_vcpus"] == 1
 
 
 def test_mistakes_change_nothing(admin: TestClient, manager: Manager) -> None:

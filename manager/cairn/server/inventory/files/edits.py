@@ -13,7 +13,7 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.common.renamed import ne
 
 from cairn.errors import Refused
 from cairn.models import Edit, Effect, Problem
-from cairn.server.inventory.declared import Declared
+from cairn.server.inventory.declared import IMPLYING, Declared, implied
 from cairn.server.inventory.files import ini, losses
 from cairn.server.inventory.files.compare import same_but
 from cairn.server.inventory.files.document import Path, is_empty, pairs
@@ -127,7 +127,16 @@ class Editor:
                 if value is None:
                     self.reset(edit.host, spelling, visible=spelling in written)
                 else:
-                    self.set(edit.host, spelling, value)
+                    self.set(edit.host, spelling, value, pinned=self.may_shift(edit, name))
+
+    def may_shift(self, edit: Edit, name: str) -> bool:
+        """Whether the rest of an edit may change a value that a VM gets from its groups, flavour or system."""
+        if edit.regroups or edit.host not in self.declared.vms or not IMPLYING & (edit.settings.keys() - {name}):
+            return edit.regroups
+        now, given, specs = self.declared.vms[edit.host], self.declared.given[edit.host], self.declared.specs
+        values = {key: value if key in given else specs.get(key, {}).get("default") for key, value in now.items()}
+        values |= {key: str(edit.settings[key] or "") for key in IMPLYING & edit.settings.keys()}
+        return bool(implied(values, given).get(name) != now.get(name))
 
     def holding(self, host: str, name: str) -> list[Place]:
         """Return the places that set a variable for a host alone."""
@@ -141,13 +150,13 @@ class Editor:
         for place in self.holding(host, name):
             self.change(place, name, host, [Step("drop", (*place.path, name))])
 
-    def set(self, host: str, name: str, value: Any) -> None:
-        """Change a setting of a host."""
+    def set(self, host: str, name: str, value: Any, *, pinned: bool = False) -> None:
+        """Change a setting of a host. A `pinned` one is also written if the host only inherits the value."""
         there = self.declared.variables(host).get(new_name(name))
         old, new = (self.declared.lean(new_name(name), one) for one in (there, value))
-        if old == new:
-            return
         holding = self.holding(host, name)
+        if old == new and (holding or not pinned):
+            return
         if holding and (document := self.layout.document(holding[-1].file)):
             self.change(holding[-1], name, host, patch(document, (*holding[-1].path, name), old, new), old)
         else:

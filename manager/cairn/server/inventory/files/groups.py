@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.labels import COMMON_GROUPS
@@ -55,6 +55,7 @@ class GroupEditor(Editor):
         super().__init__(declared)
         self.created: list[str] = []
         self.removed: list[str] = []
+        self.moved: set[tuple[str, str]] = set()  # the hosts and settings that are written with an entry that moves
         self.ini_leaving: list[tuple[str, str]] = []  # each host after its group
 
     @cached_property
@@ -78,7 +79,8 @@ class GroupEditor(Editor):
             if group not in self.declared.order.get(host, ()):
                 self.join(group, host)
         for host in dict.fromkeys(host for _group, host in leaves):
-            self.leave(host, [group for group, other in leaves if other == host])
+            wanted = {name: value for edit in edits if edit.host == host for name, value in edit.settings.items()}
+            self.leave(host, [group for group, other in leaves if other == host], wanted)
         for group in self.removed:
             for entry in self.layout.entries_of(group):
                 self.change(Place(entry.file, entry.path[:-1]), group, group, [Step("drop", entry.path)])
@@ -158,12 +160,21 @@ class GroupEditor(Editor):
         else:
             self.change(place, host, host, [Step("put", (*place.path, host))])
 
-    def leave(self, host: str, groups: Sequence[str]) -> None:
-        """Take a VM out of groups. It is then in vms itself, with the settings that their entries had."""
+    def update(self, edit: Edit) -> None:
+        """Change the settings of a host that haven't moved."""
+        rest = {name: value for name, value in edit.settings.items() if (edit.host, name) not in self.moved}
+        super().update(edit.model_copy(update={"settings": rest}))
+
+    def leave(self, host: str, groups: Sequence[str], wanted: Mapping[str, object]) -> None:
+        """Take a VM out of groups. It is then in vms itself, with the settings of their entries, or `wanted` ones."""
         self.ini_leaving += [(group, host) for group in groups]
         entries = self.layout.hosts.get(host, [])
         old = [entry for entry in entries if entry.path[-3] in groups]
         settings = {name: value for entry in old for name, value in self.written(entry).items()}
+        for name in (name for name in wanted if old and all(place in old for place in self.holding(host, name))):
+            self.moved.add((host, name))
+            settings[name] = self.declared.lean(name, wanted[name])
+        settings = {name: value for name, value in settings.items() if value is not None}
         for entry in (entry for entry in old if entry.path[-3] not in self.removed):
             self.change(Place(entry.file, entry.path[:-1]), host, host, [Step("drop", entry.path)])
         home = next((entry for entry in entries if entry.path[-3] == "vms"), None)
