@@ -76,6 +76,9 @@
         # Without Ceph, its disks may be in a pool that only some nodes reach. The one that copies them must be among these.
         vm_prefer: "{{ omit if ansible_facts.cairn_node.has_ceph else [import_from.host if import_from.kind == 'node' else inventory_hostname] }}"
         vm_nics: "{{ import_vm.vm_nics }}"
+        vm_tags: "{{ import_vm.vm_tags | default(omit) }}"
+        vm_notes: "{{ import_vm.vm_notes | default(omit) }}"
+        vm_protected: "{{ import_vm.vm_protected | default(omit) }}"
       changed_when: false
       when: vm not in groups['vms'] | default([])
       register: import_added

@@ -124,7 +124,7 @@ class Dumper(yaml.SafeDumper):
         """Tag what would be a template."""
         if re.search(r"\{[{%#]|\A#jinja2:", text):
             return self.represent_scalar("!unsafe", text, style='"')
-        return self.represent_str(text)
+        return self.represent_scalar("tag:yaml.org,2002:str", text, style=None if text.isprintable() else '"')
 
 
 Dumper.add_representer(str, Dumper.represent_text)

@@ -50,6 +50,7 @@ machine:
     - The machine. Sizes are in bytes. A single disk image only has C(disks).
     - A disk is the C(length) bytes at C(offset) in the file C(path), or its C(pieces). One without a C(path) is empty.
     - C(cdroms) are the CDs that come with it, each with its C(sha256).
+    - C(description) and C(tags) are what people have noted about it, if anything.
     - C(notes) has a sentence for each setting that is not carried over.
   returned: success
   type: dict

@@ -55,6 +55,7 @@ def furnish(desk: Desk, vm: str, tmp_path) -> None:
     nics = [nic | {"link": False} for nic in declared.lean("vm_nics", declared.vms[vm]["vm_nics"])]
     edits = Edit(host="nodes", whole_group=True, settings=backups), Edit(host=vm, settings={"vm_nics": nics})
     desk.cairn.apply(desk.cairn.propose(*edits).id)
+    desk.cairn.apply(desk.cairn.propose(Edit(host="nobody", whole_group=True, new=True)).id)
     group = NetworkEdit(kind=NetworkKind.SECURITY_GROUP, name="unused", new=True)
     desk.cairn.apply(desk.cairn.propose_network(group).id)
     for name, settings in (OF_GROUPS | OF_VMS).items():

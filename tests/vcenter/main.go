@@ -28,6 +28,9 @@ import (
 	"github.com/vmware/govmomi/find"
 	"github.com/vmware/govmomi/object"
 	"github.com/vmware/govmomi/simulator"
+	"github.com/vmware/govmomi/vapi/rest"
+	_ "github.com/vmware/govmomi/vapi/simulator"
+	"github.com/vmware/govmomi/vapi/tags"
 	"github.com/vmware/govmomi/vim25/methods"
 	"github.com/vmware/govmomi/vim25/mo"
 	"github.com/vmware/govmomi/vim25/soap"
@@ -43,6 +46,8 @@ type Plan struct {
 
 type Vm struct {
 	Name, Folder, Guest, Network, Mac string
+	Notes                             string
+	Tags                              []string // no two VMs have the same
 	Disks                             []string // raw files
 	Memory                            int64
 	Off, Autostart, Snapshot          bool
@@ -132,13 +137,20 @@ func create(finder *find.Finder, top *object.Folder, wanted Vm) {
 	card := must(devices.CreateEthernetCard("vmxnet3", must(must(finder.Network(ctx, wanted.Network)).EthernetCardBackingInfo(ctx))))
 	card.(types.BaseVirtualEthernetCard).GetVirtualEthernetCard().MacAddress = wanted.Mac
 	card.GetVirtualDevice().Connectable = &types.VirtualDeviceConnectInfo{StartConnected: true}
-	spec := types.VirtualMachineConfigSpec{Name: wanted.Name, GuestId: wanted.Guest, MemoryMB: wanted.Memory}
+	spec := types.VirtualMachineConfigSpec{Name: wanted.Name, GuestId: wanted.Guest, MemoryMB: wanted.Memory, Annotation: wanted.Notes}
 	spec.Files = &types.VirtualMachineFileInfo{VmPathName: "[LocalDS_0]"}
 	spec.DeviceChange = must(append(devices, card).ConfigSpec(types.VirtualDeviceConfigSpecOperationAdd))
 	host := must(finder.HostSystemList(ctx, "*/*"))[0]
 	created := must(must(folder.CreateVM(ctx, spec, must(host.ResourcePool(ctx)), host)).WaitForResult(ctx, nil))
 	reference := created.Result.(types.ManagedObjectReference)
 	vm, machine := object.NewVirtualMachine(top.Client(), reference), simulator.Map.Get(reference).(*simulator.VirtualMachine)
+	for _, name := range wanted.Tags {
+		client := rest.NewClient(top.Client())
+		check(client.Login(ctx, url.UserPassword(plan.User, plan.Password)))
+		manager := tags.NewManager(client)
+		category := must(manager.CreateCategory(ctx, &tags.Category{Name: name}))
+		check(manager.AttachTag(ctx, must(manager.CreateTag(ctx, &tags.Tag{Name: name, CategoryID: category})), reference))
+	}
 	if wanted.Snapshot {
 		check(must(vm.CreateSnapshot(ctx, "before", "", false, false)).Wait(ctx))
 	}
@@ -295,6 +307,7 @@ func main() {
 	check(model.Create())
 	defer model.Remove()
 	model.Service.Listen = &url.URL{Host: "127.0.0.1:0", User: url.UserPassword(plan.User, plan.Password)}
+	model.Service.RegisterEndpoints = true
 	server := model.Service.NewServer()
 	finder := find.NewFinder(must(govmomi.NewClient(ctx, server.URL, true)).Client)
 	center := must(finder.DefaultDatacenter(ctx))

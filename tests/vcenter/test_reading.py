@@ -6,7 +6,7 @@ from contextlib import closing
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
-from ansible_collections.cairn.hci.plugins.module_utils.engines.vsphere import api, datastore
+from ansible_collections.cairn.hci.plugins.module_utils.engines.vsphere import api, datastore, tags
 from ansible_collections.cairn.hci.plugins.module_utils.engines.vsphere.datastore import Datastores
 from ansible_collections.cairn.hci.plugins.module_utils.engines.vsphere.serve import CHUNK, Changed, Reader
 from ansible_collections.cairn.hci.plugins.module_utils.engines.vsphere.vms import look_up
@@ -23,10 +23,10 @@ def no_pauses(monkeypatch):
     monkeypatch.setattr(datastore, "RETRY_PAUSE_SECONDS", 0)
 
 
-def test_a_thousand_vms_take_eight_requests():
+def test_a_thousand_vms_take_eleven_requests():
     with Vcenter(others=1000) as server:
         assert len({one["name"] for one in machines(server)}) == 1000
-        assert len(server()["calls"]) == 8
+        assert len(server()["calls"]) == 11
 
 
 @pytest.mark.parametrize(("esxi", "center"), [(False, "DC0"), (True, "ha-datacenter")])
@@ -40,6 +40,15 @@ def test_a_vm_is_described(disk, esxi, center):
     assert [one["size"] for one in found["disks"]] == [(2 << 20) + 512, (1 << 20) + 512]
     assert found["nics"] == [{"mac": "00:50:56:00:00:ab", "network": "VM Network"}]
     assert not [note for note in found["notes"] if "device '" in note]
+
+
+def test_tags_and_notes_are_read(disk, monkeypatch):
+    tagged = old_vm("web1", disk("a"), tags=["prod", "Web Server"], notes="{{ a }}\n<b>")
+    with Vcenter(tagged, old_vm("web2", disk("b"), number=2)) as server:
+        found = [(one.get("tags"), one.get("description")) for one in machines(server)]
+        assert found == [(["Web Server", "prod"], "{{ a }}\n<b>"), (None, None)]
+        monkeypatch.setattr(tags, "ROOT", "/gone")
+        assert "Its tags are not carried over" in machines(server)[0]["notes"][-1]
 
 
 def test_vms_are_chosen_by_name_pattern_and_folder(disk):

@@ -16,6 +16,7 @@ from cairn.server.inventory.files.compare import load
 from cairn.server.inventory.files.document import CannotEdit
 from cairn.server.inventory.files.layout import plain
 from cairn.server.inventory.inherited import inherited
+from cairn.server.inventory.secrets import NOTES
 from cairn.words import names
 
 if TYPE_CHECKING:
@@ -49,6 +50,8 @@ def declaration(parts: Manager, name: str) -> Declaration:
         raise Missing(f"There is no VM {name}.")
     if run := _maker(parts, name):
         wanted = dict(hosts_of(run)[name] or {})
+        if NOTES in wanted:  # Their links are whole.
+            wanted[NOTES] = hosts_of(parts.runs.as_printed(run.id))[name][NOTES]
         secret = [key for key in PRIVATE if wanted.pop(key, None)]
         remarks = [f"{names(secret)} may have passwords, so no run shows it; push it to the inventory."] * bool(secret)
     else:

@@ -19,6 +19,7 @@ from urllib.parse import unquote
 
 from ...module_utils.base.resource import Object, ResourceError, given
 from ...module_utils.base.units import MIB, format_size, parse_size
+from . import foreign_labels
 from .foreign_libvirt import from_libvirt
 from .foreign_proxmox import from_proxmox
 from .guest import NVRAM, TPM
@@ -94,6 +95,7 @@ def host_variables(machine: Mapping[str, Any], networks: Sequence[str], choices:
         "vm_disks": with_boot_disk([disk_variables(disk, bus) for disk in found["disks"]], choices.get("boot_disk")),
         **cd_variables(found.get("cdroms", []), choices.get("vm") or "imported"),
         "vm_nics": [nic_variables(nic, networks, choices, several=several) for nic in interfaces(found)],
+        **foreign_labels.variables(machine),
     }
 
 

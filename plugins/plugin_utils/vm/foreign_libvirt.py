@@ -80,6 +80,7 @@ def described(root: ET.Element) -> Object:
     offset = {} if clock is None else clock.attrib
     return {
         "name": name,
+        "description": "\n\n".join(filter(None, map(root.findtext, ("title", "description")))),
         "vcpus": 1 if vcpu is None else int(vcpu.get("current") or vcpu.text or 1),
         # A balloon may hold back a part of it for the moment.
         "memory": memory(name, root.find("memory")),

@@ -17,6 +17,7 @@ from ...module_utils.engines.libvirt.tuning import number_list
 from ..cluster import flavours
 from ..cluster.inventory import or_none
 from ..common.notations import mac_address
+from . import foreign_labels
 from .guest import SYSTEMS
 from .hardware import DESKTOP_SOCKETS, TOO_MANY_SOCKETS
 from .trunks import numbers_in
@@ -31,7 +32,7 @@ def differences(machine: Values, variables: Values, declared: Values) -> list[st
 
     Raise ResourceError if the declared VM wouldn't boot.
     """
-    found = list(machine.get("notes", []))
+    found = [*machine.get("notes", []), *foreign_labels.differences(machine, declared)]
     if "firmware" not in machine:
         found.append(
             "A disk image has no settings: unless you choose them, it gets 1 vCPU, 1GiB and BIOS. A system that was "

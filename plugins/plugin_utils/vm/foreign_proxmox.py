@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from urllib.parse import unquote
 
 from ...module_utils.base.resource import Object, ResourceError
 from ...module_utils.base.units import MIB, natural
@@ -87,6 +88,9 @@ def described(settings: Settings) -> Object:
     plugged = settings.get("vcpus", "0")
     return {
         "name": settings.get("name", ""),
+        "description": unquote(settings.get("description", "")),
+        "tags": re.findall(r"[^;,\s]+", settings.get("tags", "")),
+        "protected": settings.get("protection", "0") not in OFF,
         "vcpus": cores * sockets if plugged == "0" else count(plugged, "vcpus"),
         "memory": count(options(settings.get("memory", ""), "current").get("current", "512"), "memory") * MIB,
         "firmware": "uefi" if uefi else "bios",

@@ -171,6 +171,10 @@ class Runs(Background):
             # It may have left its work to a playbook just now.
             return without_logins(active.run) if active and active.is_queued() else found
 
+    def as_printed(self, identity: str) -> Run:
+        """Return a run that has ended, with the logins and queries of its URLs. Don't show it."""
+        return self._past.get(identity)
+
     def list(self, text: str = "", who: str = "", limit: int = 100) -> list[Run]:
         """Return the latest runs, the last one first: those of a user, and with a text in their title."""
         found = (self.get(name) for name in self._past.names())

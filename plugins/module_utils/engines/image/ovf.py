@@ -12,7 +12,7 @@ import re
 from collections.abc import Iterator
 from xml.etree import ElementTree as ET
 
-from ...base.resource import Object, ResourceError
+from ...base.resource import Object, ResourceError, given
 from . import guest_hardware, ovf_settings
 from .ovf_storage import CDS, FLOPPY, Storage, has_disk
 from .ovf_xml import Fields, attributes, factor, fields_of, is_off, is_on, number, position, read_envelope
@@ -44,6 +44,7 @@ def parse_ovf(data: bytes, name: str = "") -> Object:
     memory = amount(items, MEMORY)
     machine = {
         "name": name_of(system),
+        **given(description=description_of(system) or None),
         "vcpus": processors(amount(items, CPU)),
         "memory": number(memory.get("VirtualQuantity"), "memory") * factor(memory.get("AllocationUnits") or "MB"),
         **platform,
@@ -61,6 +62,12 @@ def parse_ovf(data: bytes, name: str = "") -> Object:
 def name_of(system: ET.Element) -> str:
     """The name of a machine."""
     return (system.findtext("Name") or system.get("id") or "").strip()
+
+
+def description_of(system: ET.Element) -> str:
+    """What people have noted about a machine. oVirt has it outside the standard's section."""
+    texts = (system.findtext(path) or "" for path in ("AnnotationSection/Annotation", "Description", "Comment"))
+    return "\n\n".join(dict.fromkeys(text.strip() for text in texts if text.strip()))
 
 
 def chosen_system(root: ET.Element, name: str) -> ET.Element:

@@ -15,7 +15,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 
-from ...base.resource import Object, ResourceError
+from ...base.resource import Object, ResourceError, given
 from ...base.units import MIB
 from . import guest_hardware
 from .format import HEAD, SECTOR, SPLIT_VMDK, sparse_size, vmdk_size
@@ -260,6 +260,7 @@ def read_vmx(path: str) -> Object:
     machine["notes"] += other_settings(keys.items())
     return machine | {
         "name": keys.get("displayname", ""),
+        **given(description=keys.get("annotation") or None),
         "vcpus": vcpus,
         "memory": number(keys.get("memsize"), "memory") * MIB,
         "tpm": "vtpm" in present,

@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from ...base.resource import Object, ResourceError
+from ...base.resource import Object, ResourceError, given
 from . import guest_hardware
 from .format import in_sectors
 from .guest_hardware import OLD_WINDOWS, UNIX, WINDOWS
@@ -101,6 +101,9 @@ class Description:
         notes += platform_notes(vm, words)
         return {
             "name": vm["name_label"].text,
+            **given(
+                description=vm["name_description"].text or None, tags=[one.text for one in vm["tags"].entries()] or None
+            ),
             "vcpus": number(vm["VCPUs_at_startup"].text or None, "number of processors"),
             "memory": number(vm["memory_static_max"].text or None, "memory"),
             **system,

@@ -33,6 +33,7 @@ DETAILS = (
     *("config.hardware", "config.guestId", "config.firmware", "config.bootOptions", "config.template"),
     *("config.extraConfig", "config.managedBy", "config.vAppConfig", "config.nestedHVEnabled", "layoutEx", "snapshot"),
     *(POWER, "runtime.connectionState", "runtime.host", "guest.toolsRunningStatus", "guest.net"),
+    "config.annotation",
 )
 PORT_GROUPS = "config.network.portgroup"
 HOST = (PORT_GROUPS, "config.autoStart", "configManager.autoStartManager")
@@ -211,6 +212,7 @@ class OldVm:
             "id": self.id,
             "name": unquote(self.tree[self.id]["name"]),
             "folder": self.folder,
+            **given(description=str(self.vm.get("config.annotation") or "") or None),
             "running": self.vm.get(POWER) == "poweredOn",
             "linux": bool(guest_hardware.UNIX.search(self.system) and not NOT_LINUX.search(self.system)),
             "vcpus": int(vcpus),

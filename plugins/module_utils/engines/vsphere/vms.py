@@ -16,6 +16,7 @@ from ...base.command import wait
 from ...base.resource import Object, ResourceError
 from .api import Vsphere, id_of, kind_of
 from .machine import DETAILS, HOST, POWER, TREE, OldVm, Tree, place_of, starts_with_host
+from .tags import with_tags
 
 LOOK_SECONDS = 1
 
@@ -99,4 +100,4 @@ def look_up(params: Object) -> list[Object]:
     """The module vsphere_info."""
     with Vsphere(params["vsphere"]).session() as server:
         old = OldVms(server)
-        return list(old.describe(choose(old.tree, params["machines"], params["folder"])).values())
+        return with_tags(server, list(old.describe(choose(old.tree, params["machines"], params["folder"])).values()))

@@ -39,7 +39,7 @@ def test_the_server_says_what_to_install(monkeypatch: pytest.MonkeyPatch) -> Non
 
 
 def test_the_man_page_is_that_of_the_command() -> None:
-    assert ".SS \\&cairn vm edit VM SETTING=VALUE..." in page()
+    assert ".SS \\&cairn vm edit [VM]... SETTING=VALUE..." in page()
     assert (ROOT / "manager/cairn.1").read_text() == f"{page()}\n", "run python -m cairn.cli.manual > manager/cairn.1"
 
 

@@ -7,7 +7,8 @@ from cairn.cli import vm
 from cairn.client import Cairn
 from cairn.errors import Conflict
 
-from .conftest import Desk
+from ..changes.test_protection import NOTES
+from .conftest import IMPORTED, Desk
 
 
 @pytest.fixture
@@ -36,3 +37,11 @@ def test_remove(cairn: Cairn, desk: Desk) -> None:
     assert (added.edits[0].new, removed.edits[0].remove) == (True, True)
     assert removed.edits[0].settings == {"vm_delete_disks": True}
     assert "new9" not in desk.parts.inventory.declared().vms
+
+
+@pytest.mark.usefixtures("cairn")
+def test_an_imported_vm_is_declared_with_its_tags_and_notes(desk: Desk) -> None:
+    labels = {"vm_tags": ["prod"], "vm_notes": NOTES}
+    desk.imported("new8", IMPORTED | labels)
+    vm.declare("new8", yes=True, wait=False)
+    assert labels.items() <= desk.parts.inventory.declared().vms["new8"].items()

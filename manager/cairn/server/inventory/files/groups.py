@@ -134,25 +134,21 @@ class GroupEditor(Editor):
         }
         return next((f"The group {group} {text}." for text, found in faults.items() if found), "")
 
-    @cached_property
-    def children(self) -> Place:
-        """Where new groups go: below vms, so that they can get new VMs, and their settings count more."""
-        home = self.members("vms")
-        return Place(home.file, (*home.path[:-1], "children"))
-
     def create(self, group: str, *, is_empty: bool) -> None:
-        """Add a group. In YAML, its first VM does that."""
-        place = self.children
-        if place.file in self.ini_hosts:
-            self.joining[place.file, "vms:children"].append(group)
-            self.joining[place.file, group] = []
-        elif is_empty:
-            self.change(place, group, group, [Step("put", (*place.path, group), {"hosts": {}})])
+        """Add a group below vms, so that it can get new VMs, and its settings count more."""
+        home = self.members("vms")
+        if home.file in self.ini_hosts:
+            self.joining[home.file, "vms:children"].append(group)
+            self.joining[home.file, group] = []
+            return
+        children = Place(home.file, (*home.path[:-1], "children"))
+        self.change(children, group, group, [Step("put", (*children.path, group), {})])
+        if is_empty:
+            self.change(Place(home.file), group, group, [Step("put", (group,), {"hosts": {}})])
 
     def join(self, group: str, host: str) -> None:
         """Add a VM to a group. Its settings stay where they are."""
-        is_new = group in self.created
-        place = Place(self.children.file, (*self.children.path, group, "hosts")) if is_new else self.members(group)
+        place = Place(self.members("vms").file, (group, "hosts")) if group in self.created else self.members(group)
         if place.file in self.ini_hosts:
             self.joining[place.file, group].append(host)
         else:

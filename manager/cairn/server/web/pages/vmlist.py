@@ -5,13 +5,14 @@ from __future__ import annotations
 from typing import Annotated, Any
 from urllib.parse import parse_qsl, urlencode
 
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.labels import COMMON_GROUPS
 from fastapi import APIRouter, Query
 from fastapi.responses import RedirectResponse, Response
 from pydantic import BaseModel
 
 from cairn.errors import Missing, Refused
 from cairn.models import Role, Vm, VmState
-from cairn.server.inventory.files.groups import groups_of_vms
+from cairn.server.inventory.files.groups import ROLES
 from cairn.server.labels import labelled, selected
 from cairn.server.web.entries import under_way
 from cairn.server.web.entry import Entry
@@ -153,12 +154,17 @@ def _actions(view: View, vms: list[Vm]) -> dict[str, str]:
     return {do: title for do, title in offered.items() if view.whole or do not in ("migrate", "groups")}
 
 
+def _empty_groups(view: View) -> list[str]:
+    """Return the groups without VMs, for those who may remove them."""
+    groups = view.declared.groups if view.whole and view.may(Role.CHANGE) else {}
+    return [name for name, hosts in groups.items() if not hosts and name not in (*COMMON_GROUPS, *ROLES)]
+
+
 @part("vms")
 def table(view: View, **query: str) -> dict[str, Any]:
     """Fill in one page of the list."""
     shown, busy = Shown.model_validate(query), under_way(view)
-    found, group = shown.of(view), shown.group
-    is_empty = view.declared.groups.get(group) == [] and view.whole and view.may(Role.CHANGE)
+    found = shown.of(view)
     last = max(-(-len(found) // PAGE), 1)
     number = min(max(int(shown.page) if shown.page.isdecimal() else 1, 1), last)
     rows = found[(number - 1) * PAGE : number * PAGE]
@@ -170,8 +176,8 @@ def table(view: View, **query: str) -> dict[str, Any]:
         "found": len(found),
         "all": len(view.declared.vms) + sum(vm.name not in view.declared.vms for vm in view.state.vms),
         "every": shown.query(sort="") if len(found) > len(rows) else "",
-        "empty_group": group if is_empty and group in groups_of_vms(view.declared) else "",
-        "only": shown.node if not (shown.text or shown.state or shown.tag or group) else "",
+        "empty_groups": _empty_groups(view),
+        "only": shown.node if not (shown.text or shown.state or shown.tag or shown.group) else "",
         "before": f"/vms?{shown.query(page=str(number - 1))}" if number > 1 else "",
         "after": f"/vms?{shown.query(page=str(number + 1))}" if number < last else "",
     }
