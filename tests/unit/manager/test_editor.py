@@ -151,7 +151,7 @@ def test_a_group_that_shares_its_entry_does_not_share_its_first_vm(bring):
 @pytest.mark.parametrize("wanted", [{}, {"vm_vcpus": 2}])
 def test_a_group_is_not_ignored_for_a_vm_that_exists(bring, wanted):
     found = bring({"hosts": "vms:\n  hosts:\n    ci1:\n  children:\n    shop:\n      hosts:\n        web1:\n"})
-    with pytest.raises(Refused, match="ci1 is not in shop, and only a new host gets a group"):
+    with pytest.raises(Refused, match="ci1 is not in shop, and `group` is only for a new host"):
         found.draft([Edit(host="ci1", group="shop", settings=wanted)])
     assert found.draft([Edit(host="web1", group="shop", settings={"vm_vcpus": 2})]).files
 
