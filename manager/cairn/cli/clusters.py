@@ -58,7 +58,10 @@ def vms(
     """List the VMs of all clusters, or those with some words in their name, address, node, cluster, groups or tags."""
     tags, groups = tag or [], group or []
     found = load().connect().search(" ".join([*(text or []), *tags, *groups]))
-    return [vm for vm in found if {*tags} <= {*vm.tags} and {*groups} <= {*vm.groups}]
+    found = [vm for vm in found if {*tags} <= {*vm.tags} and {*groups} <= {*vm.groups}]
+    if (tags or groups) and not found:
+        raise Missing(f"No VM matches {' and '.join([*tags, *groups])}.")
+    return found
 
 
 @command(app, "move")

@@ -50,7 +50,17 @@ def cairn(server: Server, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsy
 def test_tables_for_people(cairn: Run) -> None:
     code, output, _errors = cairn("vm", "list")
     assert code == 0
-    assert output.splitlines()[0].split() == ["VM", "State", "Node", "CPUs", "Load", "Memory", "Address"]
+    assert output.splitlines()[0].split() == [
+        "VM",
+        "State",
+        "Node",
+        "CPUs",
+        "Load",
+        "Memory",
+        "Address",
+        "Groups",
+        "Tags",
+    ]
     assert [line.split()[0] for line in output.splitlines()[1:4]] == ["cairn", "ci1", "db1"]
     assert "\x1b" not in output
 

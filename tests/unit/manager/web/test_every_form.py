@@ -9,13 +9,14 @@ from typing import Any
 
 import pytest
 import yaml
-from cairn.models import Change
+from cairn.models import Change, Edit
 from cairn.server.runs.order import as_yaml
 from cairn.server.web import pages
 from cairn.server.web.fields import vm_fields
 
 from tests.unit.programs import run_playbook
 
+from ..conftest import OPS1
 from .conftest import Desk
 from .forms import Form, Page
 
@@ -101,7 +102,7 @@ def check_defaults(desk: Desk, action: str, values: dict[str, str]) -> None:
         assert isinstance(found, str), action
         assert ("is used by" in found) == action.endswith("/remove"), action
     elif (
-        action.endswith("/rename")
+        action.endswith(("/rename", "/tags", "/groups"))
         or "/settings/" in action
         or ("/items/" in action and not action.endswith(("/new", "/detach")))
     ):
@@ -113,7 +114,7 @@ def check_defaults(desk: Desk, action: str, values: dict[str, str]) -> None:
         assert isinstance(found, Change), f"{action}: {found}"
         after, (edit,) = desk.parts.inventory.declared(found.commit), found.edits
         changed = {name for name in before.vms | after.vms if before.vms.get(name) != after.vms.get(name)}
-        assert changed == ({edit.host} - after.nodes.keys()), action
+        assert changed == ({edit.host} - after.nodes.keys() - before.groups.keys()), action
         desk.plan(found)
     else:
         assert action.startswith(("/newcomers/", "/vms/plain/power/", "/vms/own/power/", "/vms/new9/power/")), action
@@ -127,6 +128,9 @@ def check_defaults(desk: Desk, action: str, values: dict[str, str]) -> None:
 def test_every_form_as_it_appears(desk: Desk, vm: str, other: str) -> None:
     desk.imported("new9")
     desk.cluster.images |= {f"vms/{vm}.old"}
+    desk.parts.changes.apply(
+        desk.parts.changes.propose([Edit(host="nobody", whole_group=True, new=True)], OPS1).id, OPS1
+    )
     found = list(forms(desk, (*ELSEWHERE, f"/vms/{other}/settings")))
     # The page of a new server follows its host key.
     desk.post(*next((action, form.values) for action, form in found if action.startswith("/newcomers/")))
