@@ -30,7 +30,10 @@ def _ask(server: Vsphere, method: str, path: str, headers: Mapping[str, str], bo
     """Return the value in the answer to one request."""
     with closing(server.connection()) as connection:
         connection.request(
-            method, f"{ROOT}/{path}", body and json.dumps(body), {"Content-Type": "application/json", **headers}
+            method,
+            f"{ROOT}/{path}",
+            json.dumps(body) if body else None,
+            {"Content-Type": "application/json", **headers},
         )
         answer = connection.getresponse()
         if answer.status != HTTPStatus.OK:
