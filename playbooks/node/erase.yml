@@ -133,12 +133,13 @@
     state: absent
   loop: [/etc/pki/libvirt, /etc/pki/qemu, /etc/pki/CA/cacert.pem, /var/lib/cairn-inventory, /etc/cairn/addresses.json, /etc/cairn/pools.json]
 
-- name: Disable cairn-settle.timer
+- name: Disable the timers that settle interrupted work and empty the trash
   ansible.builtin.systemd_service:
-    name: cairn-settle.timer
+    name: "{{ item }}"
     state: stopped
     enabled: false
-  when: ansible_facts.cairn_node.services['cairn-settle.timer'].running
+  loop: [cairn-settle.timer, cairn-trash.timer]
+  when: ansible_facts.cairn_node.services[item].running
 
 - name: Stop cairn-guard, which would keep asking the store
   ansible.builtin.systemd_service:

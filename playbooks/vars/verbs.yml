@@ -355,6 +355,22 @@ verbs:
       - *pool
       - {name: id, title: ID, required: true, help: As the list of the trash shows it.}
 
+  - name: empty_trash
+    title: Empty the trash
+    playbook: empty_trash.yml
+    needs: vms
+    help: Deletes what some VMs have left there, what is old, or all of it, for good. What a clone still needs stays.
+    page: vms/trash
+    role: change
+    danger: true
+    done: "Trash: emptied"
+    changes: false
+    questions:
+      - {name: vms, title: Only of these VMs, help: Separate several names by commas. They may have been removed.}
+      - {name: older_than, title: Only what has been there for so many days, type: integer, default: 0}
+      - {name: everything, title: The whole trash, type: bool, default: false}
+      - {name: up_to, title: Spare what came after this time, help: "Such as 2026-12-24T18:00:00, in UTC.", advanced: true}
+
   - name: client
     title: Write the configuration of a storage client
     playbook: client.yml

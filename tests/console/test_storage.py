@@ -22,3 +22,10 @@ def test_a_detached_disk_goes_to_the_trash_comes_back_and_is_deleted(console, re
     assert console.browser.execute_script("return document.documentElement.scrollWidth") <= 390
     do(console, f"{TRASH} a[href*='delete'][href*='5e3a1f6b8b45']", "Delete for good")
     console.wait(lambda: console.one(TRASH).text.count("since") == 1, "a trash with one image")
+
+
+def test_the_trash_says_its_size_and_is_emptied(console):
+    console.open("/storage")
+    console.see(TRASH, r"The trash has 2 images of \d+ GiB in all.*Nothing expires")
+    do(console, f"{TRASH} a[href='/storage/empty']", "Delete for good")
+    console.see(TRASH, "The trash is empty")

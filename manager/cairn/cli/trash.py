@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from datetime import datetime
+from datetime import UTC, datetime, timedelta
 from typing import Annotated
 
 import typer
@@ -81,7 +81,7 @@ def move(cairn: Cairn, image: StoredImage, start: Callable[[StoredImage], Run], 
 
 @command(app, "list")
 def list_trash() -> list[StoredImage]:
-    """List the trash, which nothing empties by itself."""
+    """List the trash."""
     return [one for one in connect().stored_images() if one.trashed]
 
 
@@ -121,3 +121,29 @@ def delete(image: Name, *, identity: Identity = "", yes: Yes = False, wait: Wait
     if not yes:
         agree(f"Delete {what} for good?")
     return move(cairn, found, cairn.delete_from_trash, wait=wait)
+
+
+@command(app, "empty")
+def empty(
+    vms: Annotated[list[str] | None, typer.Argument(metavar="[VM]...", help="Only what these VMs have left.")] = None,
+    *,
+    older_than: Annotated[int, typer.Option(min=0, max=36500, metavar="DAYS", help="Only what is so old.")] = 0,
+    everything: Annotated[bool, typer.Option("--all", help="The whole trash.")] = False,
+    yes: Yes = False,
+    wait: Wait = True,
+) -> Run:
+    """Delete for good what some VMs have in the trash, what is old, or all of it."""
+    if everything == bool(vms or older_than):
+        raise Refused("Name VMs or --older-than for a part of the trash, or else --all for all of it.")
+    cairn = connect()
+    answers = {"vms": ",".join(vms or ()), "older_than": older_than, "everything": everything}
+    if not yes:
+        limit = datetime.now(UTC) - timedelta(days=older_than)
+        own = [one for one in cairn.stored_images() if not vms or (one.kind == "disk" and one.owner in vms)]
+        found = [one for one in own if one.trashed and (not older_than or one.trashed <= limit)]
+        if not found:
+            raise Missing("The trash has nothing of that; see 'cairn trash list'.")
+        size = words.size(sum(one.size for one in found))
+        agree(f"Delete {words.names([one.path for one in found], 20)} ({size}) for good?")
+        answers["up_to"] = max(one.trashed for one in found if one.trashed).isoformat()
+    return follow(cairn, cairn.start("empty_trash", answers), wait=wait)

@@ -196,6 +196,12 @@ def ask(run: Run) -> Object:
     return dict(run.asked)
 
 
+def with_pools(run: Run) -> Object:
+    """Choose the nodes that reach all pools between them: the speaker, and those with pools outside Ceph."""
+    own = [name for name in run.asked["answering"] if run.facts(name).get("pools")]
+    return {"with_pools": list(dict.fromkeys([*run.asked["speakers"][:1], *own]))}
+
+
 def _refuse_without_speaker(run: Run, *, pacemaker: bool) -> None:
     if pacemaker and not run.flag("ha_enabled", default=True):
         run.refuse(

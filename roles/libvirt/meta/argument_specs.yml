@@ -39,3 +39,10 @@ argument_specs:
         type: int
         default: 120
         description: Seconds that all guests of a node together have to shut down when the node does.
+      libvirt_trash_days:
+        type: int
+        default: 0
+        version_added: 2.0.0
+        description:
+          - Days after which the nodes delete a disk or image in the trash for good, also one that is there already. With V(0), nothing expires.
+          - Set it for all nodes alike, because each of them empties the shared pools.

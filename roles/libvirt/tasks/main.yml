@@ -62,6 +62,10 @@
 - name: Finish interrupted work on VMs by a timer
   ansible.builtin.import_tasks: settle.yml
 
+- name: Let the trash expire
+  ansible.builtin.include_tasks: trash.yml
+  when: libvirt_trash_expires or '/etc/systemd/system/cairn-trash.timer' in cairn_node.files | default({}, true)
+
 - name: Protect VMs on bridges
   ansible.builtin.include_tasks: protection.yml
   when: cairn_plan.protection.members | length > 0 or 'protection' in cairn_node.rules

@@ -30,6 +30,10 @@ libvirt_settle_files:
   - {path: /usr/local/sbin/cairn-settle, content: "{{ 'programs.agent.settle' | cairn.hci.launcher(flags='BI') }}", mode: "0755"}
   - {path: /etc/systemd/system/cairn-settle.service, content: "{{ lookup('ansible.builtin.file', 'cairn-settle.service', rstrip=false) }}"}
   - {path: /etc/systemd/system/cairn-settle.timer, content: "{{ lookup('ansible.builtin.file', 'cairn-settle.timer', rstrip=false) }}"}
+libvirt_trash_expires: "{{ lookup('cairn.hci.checked', 'libvirt_trash_days') > 0 }}"
+libvirt_trash_files:
+  - {path: /etc/systemd/system/cairn-trash.service, content: "{{ lookup('ansible.builtin.template', 'cairn-trash.service.j2') }}"}
+  - {path: /etc/systemd/system/cairn-trash.timer, content: "{{ lookup('ansible.builtin.file', 'cairn-trash.timer', rstrip=false) }}"}
 libvirt_command_settings:
   nodes: "{{ cairn_plan.addresses | sort }}"
   monitors: "{{ cairn_plan.monitors | map(attribute='name') | sort }}"

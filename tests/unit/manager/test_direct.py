@@ -327,6 +327,14 @@ def test_the_node_that_has_a_local_disk_deletes_it(tmp_path, bring, holder, stat
     assert [node for _name, node, _check, _params in site.asked()][:2] == ["192.0.2.11", "192.0.2.12"]
 
 
+def test_each_node_with_a_local_pool_empties_its_trash(tmp_path, bring):
+    site = Site(tmp_path, bring, nodes={"storage_pools": {"fast": {"kind": "local", "devices": ["/dev/sdb"]}}})
+    site.answers |= {"perform": {"changed": True}}
+    site.write()
+    assert site.wait(site.runs.start("empty_trash", {"everything": True}, OPS1).id).state == RunState.DONE
+    assert sorted(node for _name, node, _check, _params in site.asked()) == [f"192.0.2.{n}" for n in (11, 12, 13)]
+
+
 def test_a_restore_runs_beside_a_change_of_networks_which_spares_all_vms(tmp_path, bring):
     (tmp_path / "stub/cairn/server/play.py").write_text(
         f"import os, time\nwhile os.path.exists('{tmp_path}/hold'): time.sleep(0.02)"

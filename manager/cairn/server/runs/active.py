@@ -177,6 +177,11 @@ class Active:
             storage_vms=declared.groups.get("storage_vms", []),
             shutdown_timeout=max((int(one) for one in given if one.isdecimal()), default=SHUTDOWN_TIMEOUT),
             local_pools=sorted({name for name, pool in pools if pool.get("kind") == "local"}),
+            with_own_pools=[
+                node
+                for node, own in declared.nodes.items()
+                if not all(declared.can(pool).shared for pool in own.get("storage_pools") or ())
+            ],
             scope=self.scope,
             foreseen=self.foreseen,
         )

@@ -93,6 +93,7 @@ class Shortcut(BaseModel):
     storage_vms: list[str]
     shutdown_timeout: int
     local_pools: list[str] = []
+    with_own_pools: list[str] = []  # the nodes that have volumes which not all nodes reach
     # Only for a change of the inventory.
     scope: Scope | None = None
     sources: Excerpt | list[str] = []

@@ -58,12 +58,27 @@ def delete_local(task: Task) -> None:
     task.record(order.nodes[0], {"failed": True, "msg": f"No node that answers has {image} with this ID in its trash."})
 
 
+def empty_everywhere(task: Task) -> None:
+    """Empty the trash of the shared pools, and then that of each node that has pools of its own."""
+    order, (title, call) = task.order, call_of(task.order)
+    task.begin(title)
+    first, result = task.call(order.logins, [call])
+    task.record(first, result)
+    for node in (node for node in order.with_own_pools if node != first):
+        result = {"warnings": [f"{node} does not answer, so the trash of its own pools stays."]}
+        with suppress(Uncertain):
+            result = task.call({node} & order.logins.keys(), [call])[1]
+        task.record(node, result)
+
+
 def perform(task: Task) -> None:
     """Do a verb."""
     if task.order.verb == "backup":
         back_up(task)
     elif task.order.verb == "delete_from_trash" and task.order.answers.get("pool") in task.order.local_pools:
         delete_local(task)
+    elif task.order.verb == "empty_trash":
+        empty_everywhere(task)
     else:
         title, call = call_of(task.order)
         task.perform(title, task.order.logins, [call])

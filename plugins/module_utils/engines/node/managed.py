@@ -85,6 +85,7 @@ SERVICES = (
     "cairn-stored.service",
     "cairn-syslog.service",
     "cairn-tpm.service",
+    "cairn-trash.timer",
     "chrony.service",
     "corosync.service",
     "etcd.service",

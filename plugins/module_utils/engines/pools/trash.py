@@ -41,6 +41,14 @@ class Needs:
     is_copy: bool = False  # of a second cluster's volume
 
 
+@dataclass(frozen=True)
+class Clone:
+    """A linked clone, which may be in the trash."""
+
+    path: str
+    identity: str
+
+
 class Trash:
     """It knows volumes by their IDs, whether they are in the trash or not."""
 
@@ -62,6 +70,14 @@ class Trash:
                     name, size = name.removesuffix(HELD), volume.size()
                 found.append(Trashed(pool=self.pool.name, name=name, id=identity, size=size, at=at, kept_until=""))
         return sorted(found, key=lambda one: (one["at"], one["id"]), reverse=True)
+
+    def has(self, identity: str) -> bool:
+        """Whether a volume is in the trash."""
+        return TRASHED in self._name(identity)
+
+    def clones(self, identity: str) -> list[Clone]:
+        """Return the linked clones of all snapshots of a volume."""
+        return []
 
     def size(self, identity: str) -> int:
         """Return the size of a volume."""

@@ -120,6 +120,18 @@ def test_the_trash(cairn: Run, monkeypatch: pytest.MonkeyPatch) -> None:
         assert json.loads(cairn("trash", *words, "--json")[1])["answers"]["id"] == number
 
 
+def test_the_trash_is_emptied_as_far_as_the_question_says(cairn, monkeypatch):
+    disk = StoredImage(pool="vms", name="ci7.disk0", id="1", owner="ci7", trashed=datetime(2026, 3, 1, tzinfo=UTC))
+    monkeypatch.setattr(Cairn, "stored_images", lambda _cairn: [disk])
+    assert "or else --all" in cairn("trash", "empty", "--yes")[2]
+    assert "has nothing of that" in cairn("trash", "empty", "web1")[2]
+    monkeypatch.setattr(sys, "stdin", io.StringIO("y\n"))
+    code, output, said = cairn("trash", "empty", "ci7", "--json")
+    answers = json.loads(output)["answers"]
+    assert (code, "vms/ci7.disk0" in said) == (0, True)
+    assert (answers["vms"], answers["up_to"]) == ("ci7", "2026-03-01T00:00:00+00:00")
+
+
 def test_the_trash_has_an_image_as_soon_as_the_command_ends(cairn, monkeypatch):
     """The nodes report the pool first, and then the trash."""
     disk = StoredImage(pool="vms", name="old1.disk0", id="1f07a2c4d9e1")

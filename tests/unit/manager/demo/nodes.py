@@ -10,6 +10,8 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.filter.vms import inventory_lines
 from ansible_collections.cairn.hci.plugins.module_utils.base.units import format_size, parse_size
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.trash.emptying import latest
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.verb import names_in
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.positions import disk_names
 from cairn.models import Backup, Disk, Effect, Nic, Node, NodeState, Problem, Run, Snapshot, StoredImage, Vm, VmState
 from cairn.server.inventory import Inventory
@@ -228,6 +230,16 @@ class Nodes:
 
     def do_delete_from_trash(self, run: Run) -> None:
         self.cluster.unused = [one for one in self.cluster.unused if one.id != run.answers["id"]]
+        self.cluster.change()
+
+    def do_empty_trash(self, run: Run) -> None:
+        vms, limit = (
+            names_in(run.answers.get("vms", "")),
+            latest(run.answers.get("older_than", 0), run.answers.get("up_to", "")),
+        )
+        own = [one for one in self.cluster.unused if one.trashed and one.trashed <= limit]
+        doomed = [one for one in own if not vms or one.owner in vms]
+        self.cluster.unused = [one for one in self.cluster.unused if one not in doomed]
         self.cluster.change()
 
     # -- small steps

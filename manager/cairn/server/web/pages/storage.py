@@ -47,12 +47,29 @@ def confirm(view: Look, verb: str = "", image: str = "", identity: str = "") -> 
     return view.page("pages/storage.html", show="", drawer="drawers/stored.html", **context)
 
 
+@router.get("/storage/empty")
+def empty(view: Look, vm: str = "") -> Response:
+    """Ask for consent to delete what the trash has now: all of it, or the volumes of one VM."""
+    view.check(Role.CHANGE)
+    there = [one for one in view.parts.cluster.stored_images() if one.trashed]
+    found = [one for one in there if not vm or (one.kind, one.owner) == ("disk", vm)]
+    if not found:
+        raise Missing("The trash has nothing of that any more; look at the storage again.")
+    up_to = max(one.trashed for one in found if one.trashed).isoformat()
+    context = {"back": "/storage", "owner": vm, "doomed": found, "up_to": up_to}
+    if view.request.headers.get("hx-request"):
+        return view.page("drawers/empty.html", **context)
+    return view.page("pages/storage.html", show="", drawer="drawers/empty.html", **context)
+
+
 @part("unused", every=2)
 def unused(view: View, show: str = "") -> dict[str, Any]:
     """Show the detached disks, the images and CDs, and the trash."""
     there = view.parts.cluster.stored_images()
     bases = [one for one in there if one.kind == "image" and not one.trashed]
+    days = [str(node.get("libvirt_trash_days")) for node in view.declared.nodes.values()]
     return {
+        "expiry": min((int(one) for one in days if one.isdecimal() and int(one)), default=0),
         "detached": [one for one in there if one.kind == "disk" and not one.trashed],
         "bases": bases,
         "current": {one.name for one in bases if images.is_current(view.parts, one.name)},

@@ -27,7 +27,7 @@ KINDS = {"bool": "bool", "integer": "integer", "choice": "choice", "node": "choi
 # The page of the storage has the trash, and that of imports leads to vCenter.
 BETTER = (
     *("power", "clone", "restore", "rename", "trash", "move_to_trash", "restore_from_trash", "delete_from_trash"),
-    *("list_vmware", "import_vmware"),
+    *("empty_trash", "list_vmware", "import_vmware"),
 )
 ANY_VM = re.compile(r"( of)? (a VM|VMs)")  # in a title, which names the VM instead
 EMPTYING = ("drain", "reboot", "remove_node")  # They move all VMs of a node to the others.

@@ -18,7 +18,7 @@ from ...ceph.connection import read_omap
 from ..image_plan import describe_watcher
 from ..names import BACKUP, BACKUP_NAME, DEFINITION, HELD, RECORD
 from ..pool import Pool
-from ..trash import CAME_BACK, Needs, Trash, Trashed
+from ..trash import CAME_BACK, Clone, Needs, Trash, Trashed
 from .header import METADATA, number_in
 from .read import Pools, clones_of, librbd, watchers
 
@@ -38,6 +38,22 @@ class CephTrash(Trash):
         """Return what people have moved there."""
         with self.pools.explained(self.pool.name):
             return trash_of(self.ioctx, self.pool.name)
+
+    def has(self, identity: str) -> bool:
+        """One whose restore was interrupted is in both places, and counts as restored."""
+        with self.pools.explained(self.pool.name):
+            is_listed = f"id_{identity}" in read_omap(self.ioctx, "rbd_trash", f"id_{identity}")
+        return is_listed and identity not in self.pool.volumes().values()
+
+    def clones(self, identity: str) -> list[Clone]:
+        """Ask the image, if it still has a header."""
+        with (
+            self.pools.explained(f"{self.pool.name}/{identity}"),
+            suppress(self.rbd.ImageNotFound),
+            read_only_image(self.rbd, self.ioctx, None, image_id=identity) as image,
+        ):
+            return [Clone(f"{one['pool']}/{one['image']}", one["id"]) for one in image.list_children2()]
+        return []
 
     def size(self, identity: str) -> int:
         """Read the header."""

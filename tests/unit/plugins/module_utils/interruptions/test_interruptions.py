@@ -34,11 +34,13 @@ from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.places imp
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.pool import PoolSilent, VolumeBusy
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.programs.agent import settle, settlers
+from ansible_collections.cairn.hci.plugins.module_utils.verbs import volumes
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.job import VmBackup
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.imports.arrival import ArrivingImages
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.move_disk import definition
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.snapshot.find import VmFinder
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.snapshot.records import list_snapshots
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.verb import Context
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
 from . import engines
@@ -47,6 +49,7 @@ from .world import NODE, Disk, World, volumes_in
 
 DISKS = ("disk0", "disk1")
 SHARE = 0.04
+ASKER = Context("somebody", [NODE], [])
 
 
 @cache
@@ -135,7 +138,12 @@ def return_from_the_trash():
     trash("gone", "restored")
 
 
-# The operations, each with the job that its note names.
+def emptying():
+    if problems := volumes.empty_trash(ASKER, "gone").problems:
+        raise ResourceError(problems[0].text)
+
+
+# The operations, each with the job that its note names; None if each of its writes leaves everything whole.
 OPERATIONS = {
     snapshot: work.Job.SNAPSHOT,
     snapshot_removal: work.Job.SNAPSHOT,
@@ -150,6 +158,7 @@ OPERATIONS = {
     removal: work.Job.REMOVE,
     trash: work.Job.TRASH,
     return_from_the_trash: work.Job.TRASH,
+    emptying: None,
 }
 
 
@@ -314,7 +323,7 @@ def interrupt(operation, kind, is_running, share=1.0, *, is_bound=False):
             world.require(not error or follower is not operation, "repeating it is not enough")
             examine(world)
             tried += 1
-    assert OPERATIONS[operation] in jobs, "it has no note"
+    assert OPERATIONS[operation] in (jobs or {None}), "it has no note"
     return len(whole.writes), tried
 
 
@@ -328,7 +337,7 @@ STATES = [(kind, is_running) for kind in KINDS for is_running in (True, False)]
 
 @pytest.mark.parametrize("operation", OPERATIONS)
 def test_some_points(operation):
-    assert sum(interrupt(operation, *state, SHARE)[1] for state in STATES[::3])
+    assert sum(interrupt(operation, *state, SHARE if OPERATIONS[operation] else 0.2)[1] for state in STATES[::3])
 
 
 @pytest.mark.slow
@@ -469,11 +478,12 @@ def test_the_timer_leaves_work_alone_that_goes_on(operation):
 
 
 def test_each_job_and_each_operation_is_tried():
-    assert set(OPERATIONS.values()) == set(work.Job) == settlers.SETTLERS.keys()
+    assert set(OPERATIONS.values()) - {None} == set(work.Job) == settlers.SETTLERS.keys()
     # A new operation goes above, or here with the tests that end it at any moment.
     elsewhere = {
         Operation.CHANGE: "each of its writes leaves a whole VM, and the next run plans from there",
         Operation.EXPORT: "it only reads a snapshot",
+        Operation.PURGE: "above, without a note",
         Operation.MIGRATE: "operations/test_histories.py",
         Operation.MIRROR: "mirror/ and relocation/ have histories of both clusters",
         **dict.fromkeys((Operation.START, Operation.STOP, Operation.POWER_OFF, Operation.FAILOVER), "one write"),
