@@ -156,6 +156,41 @@ verbs:
       - {name: new_name, title: Name of the new VM, help: "By default, the VM's name with -clone."}
       - *lock
 
+  - name: flatten
+    title: Make clones independent
+    playbook: vm/flatten.yml
+    play: Give clones their own data
+    check: snapshot
+    help: They get their own copy of the data that they share with a VM or an image, which takes that much space. They keep running.
+    page: vms/templates
+    about: vm
+    role: change
+    whole: true
+    done: "{vms}: made independent"
+    button: Make independent
+    changes: false
+    questions:
+      - {name: vms, title: VMs, type: vms, required: true}
+
+  - name: make_image
+    title: Make an image of a VM
+    playbook: vm/make_image.yml
+    play: Make an image for new VMs
+    check: make_image
+    help: A template for new VMs, with all that is on the disk. Whoever may create VMs can use it. The VM keeps running.
+    page: vms/templates
+    about: vm
+    role: change
+    whole: true
+    done: "{vm}: copied to the image {image}"
+    button: Make image
+    changes: false
+    questions:
+      - {name: vm, title: VM, type: vm, required: true}
+      - {name: image, title: Name of the image, required: true, help: New VMs name it in vm_image.}
+      - {name: snapshot, title: Snapshot, type: snapshot, help: The default is the present state.}
+      - {name: disk, title: Disk, help: "Such as disk1. The default is the first.", advanced: true}
+
   - name: rename
     title: Rename a VM
     playbook: vm/rename.yml

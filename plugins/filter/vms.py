@@ -146,18 +146,7 @@ def removal_problem(images: Sequence[Mapping[str, Any]]) -> str:
             f"{', '.join(restored)} can't be removed with its disks while they are still being copied from a backup; "
             "wait until that is done, or keep the disks and move them to the trash later."
         )
-    clones = {
-        clone: str(image["name"]).rpartition(".")[0]
-        for image in images
-        for snapshot in (image.get("children") or {}).values()
-        for clone in snapshot
-    }
-    if not clones:
-        return ""
-    return (
-        f"{', '.join(sorted(set(clones.values())))} can't be removed while these clones need its data: "
-        f"{', '.join(sorted(clones))}; remove them first, or run 'rbd flatten' for each of them on a monitor."
-    )
+    return ""
 
 
 def shutdown_timeout(names: Iterable[str], hostvars: Mapping[str, Object]) -> int:

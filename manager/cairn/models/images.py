@@ -41,12 +41,13 @@ class Download(BaseModel, extra="forbid", strict=True):
 
 
 class Image(BaseModel):
-    """An entry of vm_images."""
+    """An entry of vm_images, or an image that was made of a VM."""
 
     name: str
     kind: str = ""  # cd or disk; empty if its file's name doesn't say
     source: str = ""  # its URL or path
     uploaded: bool = False
+    made: bool = False  # of a VM
     checksum: str = ""
     stored: bool | None = None  # whether Ceph has it; None if Ceph has not said
     vms: list[str] = []  # those whose settings name it

@@ -9,7 +9,7 @@ from cairn.errors import Missing, Refused
 from cairn.models import Problem, User, Verb, Vm
 from cairn.server.access.scope import no_vm
 from cairn.server.cluster.picture.unused import is_declared
-from cairn.server.guests.images import is_current
+from cairn.server.guests.images import entries, is_current, made
 from cairn.server.manager import Manager
 from cairn.server.runs.catalogue import words
 from cairn.words import are, names
@@ -32,7 +32,14 @@ def check_names(parts: Manager, user: User, verb: Verb, answers: dict[str, Any])
 
 
 def check_image(parts: Manager, verb: Verb, answers: dict[str, Any]) -> None:
-    """Refuse to take an image away that the inventory needs, which no node knows. site.yml would make a new one."""
+    """Refuse to take an image away that the inventory needs, which no node knows. site.yml would make a new one.
+
+    Also refuse a new image whose name is taken.
+    """
+    if verb.name == "make_image" and answers["image"] in (*entries(parts), *made(parts)):
+        raise Refused(
+            Problem(text=f"There is an image {answers['image']} already; choose another name.", field="image")
+        )
     if verb.name != "move_to_trash":
         return
     image = answers["image"]

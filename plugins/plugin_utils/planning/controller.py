@@ -20,6 +20,7 @@ from typing import Any
 from ...module_utils.base.problem import Problem, mistake
 from ...module_utils.base.resource import Object, ResourceError
 from ...module_utils.engines.image.format import HEAD, inspect
+from ...module_utils.engines.pools.names import MADE, made_image, split
 from ..cluster.addresses import node_addresses
 from ..cluster.inventory import Machine
 from ..common import ip
@@ -77,6 +78,13 @@ def images(
         for one in _written(where, image, versions):
             problems.add("", replace(one, path=where) if isinstance(one, Problem) else mistake(where, one))
     return found
+
+
+def made_images(there: Mapping[str, int], pool: str, *, are_files: bool) -> dict[str, Object]:
+    """The images that were made of VMs, by the volumes that are `there`. Their files should be on all nodes."""
+    entry: Object = dict.fromkeys(("url", "path", "checksum", "format")) | {"sha256": MADE, "made": True}
+    names = {made_image(split(path)[1]): size for path, size in there.items() if split(path)[0] == pool}
+    return {name: entry | {"size": size or None, "preload": are_files} for name, size in names.items() if name}
 
 
 def _written(where: str, image: Object, imported: list[str] | None) -> Iterator[str | Problem]:

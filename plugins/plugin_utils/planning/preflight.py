@@ -144,7 +144,12 @@ def read(inventory: Inventory, answers: Answers, options: Options, problems: Pro
     there = known_images(inventory) if inventory.answered() else None
     # After a fire, all disks come from backups. The inventory does, too, without its images.
     needed = {name for vm in inventory.present() for name in needed_images(vm, inventory)}
-    inventory.images = controller.images(hosts, there, problems, needed=needed if inventory.vms else None)
+    made = (
+        controller.made_images(there, first_pool(inventory), are_files=not inventory.store.home.linked_clones)
+        if there
+        else {}
+    )
+    inventory.images = made | controller.images(hosts, there, problems, needed=needed if inventory.vms else None)
     return inventory
 
 

@@ -63,6 +63,7 @@ CHECKS: dict[str, Callable[[Run], Object | None]] = {
     "export": vms.export,
     "rename": vms.rename,
     "clone": vms.clone,
+    "make_image": vms.make_image,
     "restore": vms.restore,
     "restore_as_new": vms.restore_as_new,
     "import": vms.import_vm,

@@ -100,6 +100,14 @@ def _check_not_absent(run: Run, name: str) -> None:
         )
 
 
+def make_image(run: Run) -> None:
+    """Refuse the name of an entry of vm_images, which would hide the new image."""
+    _given("Give the VM and a name for its image, such as -e vm=web1 -e image=web.", "vm", "image")(run)
+    hosts, image = [run.text("vm"), *run.group("vms")[:1], *run.group("nodes")[:1]], run.text("image")
+    if any(image in (run.of(host, "vm_images") or {}) for host in hosts):
+        run.refuse("name_taken", f"There is an image {image} in vm_images; choose another name.", field="image")
+
+
 def clone(run: Run) -> Object:
     """Return the `name` of the new VM, and whether it is `known` to the inventory."""
     vm = run.text("vm")

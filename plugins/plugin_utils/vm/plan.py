@@ -14,7 +14,7 @@ from collections.abc import Iterable
 from ...module_utils.base.resource import Object, given
 from ...module_utils.base.units import parse_size
 from ...module_utils.engines.ovn.port import BRIDGE, port_name
-from ...module_utils.engines.pools.names import IMAGE_FILES, path_of
+from ...module_utils.engines.pools.names import BASE_SNAPSHOT, IMAGE_FILES, path_of
 from ..cluster.inventory import Inventory, Machine, first_pool, homes
 from ..cluster.networks import VmNetworks
 from ..cluster.plan_types import ProtectedParts, StorageVmPlan, VmParts, VmSummary
@@ -38,7 +38,6 @@ from .holders import local_pools, paired_pools
 from .nics import vm_nics
 from .origin import BACKUP, origin
 
-SNAPSHOT = "base"
 SEED = "seed"
 # Explicit, so that a limit that is removed from the inventory is lifted.
 NO_LIMITS: Object = {"iops": 0, "bandwidth": "0"}
@@ -154,7 +153,7 @@ class VmPlan:
         """The base images, each with the protected snapshot from which disks are cloned."""
         if not self.inventory.store.home.linked_clones:
             return self.image_files()
-        snapshot = {"pool": self.pool, "snapshots": [SNAPSHOT], "protected": [SNAPSHOT]}
+        snapshot = {"pool": self.pool, "snapshots": [BASE_SNAPSHOT], "protected": [BASE_SNAPSHOT]}
         return [
             given(name=base_name(name, image), **snapshot, **self.source(name, image))
             for name, image in self.used_images().items()
@@ -177,7 +176,7 @@ class VmPlan:
         """The options of rbd_image for a disk that is made from one of vm_images."""
         name = base_name(image, self.inventory.images[image])
         if self.inventory.store.home.linked_clones:
-            return {"clone_of": f"{self.pool}/{name}@{SNAPSHOT}"}
+            return {"clone_of": f"{self.pool}/{name}@{BASE_SNAPSHOT}"}
         return {"source": f"{IMAGE_FILES}/{name}", "format": "qcow2"}
 
     def source(self, name: str, image: Object) -> Object:
@@ -295,7 +294,8 @@ class VmPlan:
         """The cloud-init seed of a VM."""
         user_data = cloud_init.user_data(vm, vm_options.login_keys(vm, self.inventory))
         source = origin(vm)
-        if source is not None and source.vm != vm.name:
+        is_of_a_vm = self.inventory.images.get(vm.get("vm_image"), {}).get("made")
+        if is_of_a_vm or (source is not None and source.vm != vm.name):
             user_data = cloud_init.merge_documents(user_data, cloud_init.NEW_IDENTITY)
         if vm.get("vm_monitoring"):
             clients = [str(manager.address) for manager in self.inventory.managers.values() if manager.address]

@@ -285,7 +285,7 @@ def _check_options(vm: Machine, inventory: Inventory) -> Iterator[str]:
     image, disks = vm.get("vm_image"), vm.get("vm_disks")
     if not image:
         yield mistake("vm_image", "vm_image is missing; set it, because a storage VM's disk is created from an image.")
-    elif image not in inventory.images:
+    elif image not in inventory.images or inventory.images[image].get("made"):
         yield mistake("vm_image", f"vm_image: {image} is not in vm_images; {nearest(image, inventory.images)}")
     if len(disks) > 1 or any(disk.get("image") or disk.get("pool") for disk in disks):
         yield mistake(

@@ -14,7 +14,7 @@ argument_specs:
           - Each value has the options of the entry point C(vm_images).
       vm_image:
         type: str
-        description: The image from O(vm_images) that is cloned for the first disk. Without it, the first disk is empty.
+        description: The image from O(vm_images), or from C(vm/make_image.yml), that is cloned for the first disk. Without it, the first disk is empty.
       vm_from:
         type: str
         default: ""

@@ -11,6 +11,7 @@ from collections.abc import Mapping
 from pathlib import PurePosixPath
 from typing import TYPE_CHECKING, Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.names import made_image
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.plan import base_versions
 
 from cairn.errors import Missing, Refused
@@ -45,6 +46,11 @@ def entries(parts: Manager) -> dict[str, dict[str, Any]]:
     declared = parts.inventory.declared()
     found = declared.images if declared.vms else inherited(parts.inventory).values.get("vm_images") or {}
     return {name: image for name, image in found.items() if isinstance(image, dict)}
+
+
+def made(parts: Manager) -> list[str]:
+    """Return the images that were made of VMs. The cluster has them, and the inventory only names them."""
+    return sorted({made_image(one.name) for one in parts.cluster.stored_images() if not one.trashed} - {""})
 
 
 def is_stored(parts: Manager, name: str, checksum: str) -> bool | None:
@@ -96,6 +102,10 @@ def images(parts: Manager) -> list[Image]:
             vms=users(declared, name),
         )
         for name, image in found.items()
+    ] + [
+        Image(name=name, kind="disk", made=True, stored=True, vms=users(declared, name))
+        for name in made(parts)
+        if name not in found
     ]
 
 
@@ -142,7 +152,7 @@ def addition(parts: Manager, name: str, identity: str) -> list[Edit]:
     if not NAME.fullmatch(name):
         text = "Give a name of up to 100 letters, digits, dots, hyphens and underscores."
         raise Refused(Problem(text=text, field="name"))
-    if name in entries(parts):
+    if name in entries(parts) or name in made(parts):
         raise Refused(Problem(text=f"There is an image {name} already; choose another name.", field="name"))
     free = max((pool.available for pool in parts.cluster.state().storage.pools), default=upload.size)
     if upload.size > free:

@@ -169,6 +169,10 @@ class Change:
                 images, speakers = images + found, [node, *speakers]
         if text := removal_problem(images):
             raise self.task.refuse(text)
+        children = (own for image in images for own in (image.get("children") or {}).values())
+        if clones := sorted({clone.split()[0] for own in children for clone in own}):
+            what = "made independent before the original goes to the trash, which takes time and space."
+            self.task.record(speakers[0], {"said": [f"{', '.join(clones)}: {what}"]})
         return speakers[0]
 
     def images_in(self, pool: str, names: list[str], speakers: list[str]) -> tuple[str, list[Object]]:

@@ -31,6 +31,8 @@ class Operation(StrEnum):
     RESTORE = "restore"
     MOVE = "disk move"
     PURGE = "emptying of the trash"  # of its volumes there
+    IMAGE = "imaging"  # an image for new VMs is made of it
+    FLATTEN = "flattening"  # its disks get the data that they share with their origins
 
 
 class Meeting(StrEnum):
@@ -44,24 +46,26 @@ class Meeting(StrEnum):
 # A row for the operation that is under way, and a column for the one that comes, in the same order.
 # A power-off and a failover never wait. A shutdown ends a migration, which nobody needs any more.
 TABLE = """
-           CHA REM REN STA STO POW FAI MIG SNA CLO MIR BAC EXP ROL RES MOV PUR
-CHANGE      w   w   w   w   w   .   .   w   w   w   w   .   .   w   w   w   w
-REMOVE      w   w   w   R   w   .   .   w   R   R   w   R   R   R   w   w   w
-RENAME      w   w   w   R   w   .   .   w   R   R   w   R   R   R   w   w   w
-START       w   w   w   w   w   .   .   w   w   w   w   .   .   w   w   w   w
-STOP        w   w   w   w   .   .   .   w   w   w   w   .   .   w   w   w   w
-POWER_OFF   w   w   w   w   .   .   .   w   w   w   w   .   .   w   w   w   w
-FAILOVER    .   .   .   .   .   .   .   .   .   .   .   .   .   .   .   .   .
-MIGRATE     w   w   w   w   .   .   .   w   w   w   w   .   .   w   w   w   w
-SNAPSHOT    w   w   w   w   w   .   .   w   w   w   w   .   .   w   w   w   w
-CLONE       w   w   w   w   w   .   .   w   w   w   w   .   .   w   w   w   w
-MIRROR      w   w   w   w   w   .   .   w   w   w   w   w   w   w   w   w   w
-BACKUP      .   w   w   .   .   .   .   .   .   .   w   w   .   w   w   w   .
-EXPORT      .   w   w   .   .   .   .   .   .   .   w   .   w   w   w   w   .
-ROLLBACK    w   w   w   w   w   .   .   w   w   w   w   w   w   w   w   w   w
-RESTORE     w   w   w   w   w   .   .   w   w   w   w   w   w   w   w   w   w
-MOVE        w   w   w   w   w   .   .   w   w   w   w   w   w   w   w   w   w
-PURGE       w   w   w   w   w   .   .   w   w   w   w   .   .   w   w   w   w
+           CHA REM REN STA STO POW FAI MIG SNA CLO MIR BAC EXP ROL RES MOV PUR IMA FLA
+CHANGE      w   w   w   w   w   .   .   w   w   w   w   .   .   w   w   w   w   w   w
+REMOVE      w   w   w   R   w   .   .   w   R   R   w   R   R   R   w   w   w   R   w
+RENAME      w   w   w   R   w   .   .   w   R   R   w   R   R   R   w   w   w   R   w
+START       w   w   w   w   w   .   .   w   w   w   w   .   .   w   w   w   w   w   w
+STOP        w   w   w   w   .   .   .   w   w   w   w   .   .   w   w   w   w   w   w
+POWER_OFF   w   w   w   w   .   .   .   w   w   w   w   .   .   w   w   w   w   w   w
+FAILOVER    .   .   .   .   .   .   .   .   .   .   .   .   .   .   .   .   .   .   .
+MIGRATE     w   w   w   w   .   .   .   w   w   w   w   .   .   w   w   w   w   w   w
+SNAPSHOT    w   w   w   w   w   .   .   w   w   w   w   .   .   w   w   w   w   w   w
+CLONE       w   w   w   w   w   .   .   w   w   w   w   .   .   w   w   w   w   w   w
+MIRROR      w   w   w   w   w   .   .   w   w   w   w   w   w   w   w   w   w   w   w
+BACKUP      .   w   w   .   .   .   .   .   .   .   w   w   .   w   w   w   .   .   w
+EXPORT      .   w   w   .   .   .   .   .   .   .   w   .   w   w   w   w   .   .   w
+ROLLBACK    w   w   w   w   w   .   .   w   w   w   w   w   w   w   w   w   w   w   w
+RESTORE     w   w   w   w   w   .   .   w   w   w   w   w   w   w   w   w   w   w   w
+MOVE        w   w   w   w   w   .   .   w   w   w   w   w   w   w   w   w   w   w   w
+PURGE       w   w   w   w   w   .   .   w   w   w   w   .   .   w   w   w   w   w   w
+IMAGE       w   w   w   w   w   .   .   w   w   w   w   .   .   w   w   w   w   w   w
+FLATTEN     w   w   w   w   w   .   .   w   w   w   w   w   w   w   w   w   w   w   w
 """
 PAIRS: dict[tuple[str, str], Meeting] = {
     (Operation[first], second): Meeting(sign)

@@ -37,6 +37,7 @@ class Job(StrEnum):
     RENAME = "renaming"
     MOVE = "disk move"
     CLONE = "cloning"
+    IMAGE = "imaging"
     IMPORT = "import"
     REMOVE = "removal"
     TRASH = "change of the trash"
@@ -62,6 +63,7 @@ REPETITIONS = {
 NAMING = {
     Job.MOVE: (Operation.RENAME, Operation.MOVE, Operation.RESTORE, Operation.ROLLBACK, Operation.CLONE),
     Job.SNAPSHOT: (Operation.RENAME, Operation.MOVE),
+    Job.IMAGE: (Operation.RENAME, Operation.MOVE),
 }
 
 

@@ -14,7 +14,7 @@ from __future__ import annotations
 import fcntl
 import os
 import shutil
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager, suppress
 from pathlib import Path
 from typing import Any, BinaryIO
@@ -82,14 +82,15 @@ def new_file(name: str) -> Iterator[Path | None]:
         os.close(folder)
 
 
-def add(name: str, source: QemuImage) -> None:
-    """Give this node an image that QEMU can read, unless it has one of this name."""
+def add(name: str, source: QemuImage, check: Callable[[], None] = lambda: None) -> None:
+    """Give this node an image that QEMU can read, unless it has one of this name. `check` comes before it gets that."""
     with new_file(name) as path:
         if path:
             size, data = measure(source)
             refuse_overfill(name, data)
             qemu_img("create", "-q", "-f", "qcow2", str(path), str(size))
             convert(source, QemuImage(str(path), "qcow2"), f"Importing {name}")
+            check()
 
 
 def offered(connection: Any, name: str) -> Any:

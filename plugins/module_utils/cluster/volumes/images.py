@@ -22,7 +22,9 @@ from ...engines.pools.parallel import each
 from ...engines.pools.pool import Elsewhere, Pool, Volume, VolumeBusy
 from ...engines.pools.storage import StorageResource
 from ..operations.claiming import WISH, PartOfVms
+from ..operations.stamps import Wish
 from .disposal import Way, disposing
+from .flattening import free_clones
 
 Work = tuple["Object | None", Object, list[Change]]
 # The options that only a pool with linked clones and a trash of its own has.
@@ -111,11 +113,18 @@ class Images(PartOfVms, StorageResource):
         wanted = self.within_capabilities(wanted)
         if users := ", ".join((current or {}).get("users", ())):
             raise ResourceError(f"Image {path_of(wanted)} is in use by {users}: stop the VM, then run this again.")
+        if current and self.frees_clones(current, wanted):
+            current = current | {"children": {}}
         changes = image_plan.plan(current, wanted, (self.parents.get(wanted["parent"]) or {}).get("size"))
         if current and wanted["state"] == "present" and self.is_awaited(wanted):
             changes = [*changes, Change("acquired", False, True)]
         self.storage.refuse_stale([path_of(wanted)] if changes else [])
         return changes
+
+    def frees_clones(self, current: Object | None, wanted: Object) -> bool:
+        """Whether it is a disk with clones that a run removes with its VM. They get their own data first."""
+        is_removed = wanted["state"] == "absent" and WISH.get() is not None and self.vm_of(wanted)
+        return bool(is_removed and any((current or {}).get("children", {}).values()))
 
     def within_capabilities(self, wanted: Object) -> Object:
         """Return the options as the pool carries them out. Raise Unsupported for those that it can't."""
@@ -137,6 +146,8 @@ class Images(PartOfVms, StorageResource):
 
     def apply_all(self, work: list[Work]) -> None:
         """Note which volumes of each VM go to the trash, and make all changes."""
+        if origins := [path_of(wanted) for current, wanted, _changes in work if self.frees_clones(current, wanted)]:
+            free_clones(self.storage, origins, (WISH.get() or Wish()).by)
         leaving = [wanted for _current, wanted, changes in work if changes[0].action == "remove" and wanted["trash"]]
         owned = [(vm, item) for item in leaving if WISH.get() and (vm := self.vm_of(item))]
         there = {pool: self.storage[pool].volumes() for pool in {item["pool"] for _vm, item in owned}}

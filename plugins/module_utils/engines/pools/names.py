@@ -27,6 +27,10 @@ FOLDERS = "/var/lib/cairn/pools"
 RAW_COPY = "copy.raw"
 # Without Ceph, each node has the images of vm_images that it needs as qcow2 files there.
 IMAGE_FILES = "/var/lib/cairn/images"
+# The snapshot of a base image from which disks are cloned.
+BASE_SNAPSHOT = "base"
+# The version of a base image that was made of a VM. Any other has the beginning of its file's checksum there.
+MADE = "ffffffff"
 
 CHECKSUM = "cairn.source_checksum"
 ORIGIN = "cairn.clone_of"
@@ -60,6 +64,17 @@ def check_name(pool: str, name: str) -> None:
     """Raise ResourceError for a name that no volume may have."""
     if not name or re.search(r"[/@]", name) or name.endswith(UNFINISHED):
         raise ResourceError(f"Image {pool}/{name}: a name must not be empty, contain / or @, or end with {UNFINISHED}.")
+
+
+def made_name(image: str) -> str:
+    """Return the name of the base image that make_image makes."""
+    return f"base.{image}.{MADE}"
+
+
+def made_image(name: str) -> str:
+    """Return what vm_image calls such a base image; empty for any other volume."""
+    match = re.fullmatch(rf"base\.(.+)\.{MADE}", name)
+    return match[1] if match else ""
 
 
 def trash_name(name: str) -> str:

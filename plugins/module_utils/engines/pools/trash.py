@@ -79,6 +79,15 @@ class Trash:
         """Return the linked clones of all snapshots of a volume."""
         return []
 
+    def shared(self, identity: str) -> int:
+        """Return the bytes that a linked clone may take in addition when it is flattened; 0 for any other volume."""
+        return 0
+
+    def flatten(self, identity: str) -> None:
+        """Flatten a linked clone."""
+        with self.pool.open(self._name(identity)) as volume:
+            volume.flatten()
+
     def size(self, identity: str) -> int:
         """Return the size of a volume."""
         with self.pool.open(self._name(identity), read_only=True) as volume:

@@ -19,7 +19,7 @@ from ...engines.store.opener import home_pool, options_here
 from ...verbs.backup import job as backup
 from ...verbs.move_disk import definition
 from ...verbs.restore import replacement
-from ...verbs.snapshot import clone, rename, rollback, take
+from ...verbs.snapshot import clone, image, rename, rollback, take
 from ...verbs.snapshot.find import VmFinder
 
 TIMEOUT_SECONDS = 30
@@ -39,6 +39,7 @@ SETTLERS: dict[str, Callable[[VmFinder, Note], None]] = {
     Job.RENAME: rename.settle,
     Job.MOVE: definition.settle,
     Job.CLONE: clone.settle,
+    Job.IMAGE: image.settle,
     Job.IMPORT: lambda finder, note: creation.settle(finder.storage, note),
     Job.REMOVE: settle_removal,
     Job.TRASH: lambda finder, note: disposal.settle(finder.storage, note),

@@ -29,6 +29,8 @@ from .take import check_disks_of, remove_snapshots, take
 
 # State outside the disks: UEFI variables and the TPM. A guest whose disk is encrypted needs it.
 STATE = ("nvram", "tpm")
+# Of the snapshot that is taken for a clone.
+REASON = "{} is its clone"
 
 
 @dataclass(frozen=True)
@@ -158,7 +160,7 @@ class VmClones(ClaimsChanged, FinderResource):
         beside = work.Note(vm, work.Job.CLONE, work.Hold.NOTHING, {"names": [note.vm, vm]}, note.vm)
         with work.doing(finder.store, [note, beside], partial(settle, finder, note)):
             if origin and own:
-                take(finder, origin, own, reason=f"{wanted['name']} is its clone")
+                take(finder, origin, own, reason=REASON.format(wanted["name"]))
             with finder.kept_off(origin, "cloned") if origin and not own else nullcontext(lambda: None) as check:
                 for image in images:
                     self.make(image, check, linked=linked)

@@ -10,6 +10,7 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.filter.vms import inventory_lines
 from ansible_collections.cairn.hci.plugins.module_utils.base.units import format_size, parse_size
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.names import made_name
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.trash.emptying import latest
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.verb import names_in
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.positions import disk_names
@@ -182,6 +183,12 @@ class Nodes:
     def do_remove_snapshot(self, run: Run) -> None:
         saved = self.cluster.saved(run.answers["vm"])
         saved.snapshots = [one for one in saved.snapshots if one.name != run.answers["snapshot"]]
+        self.cluster.change()
+
+    def do_make_image(self, run: Run) -> None:
+        name, own = run.answers["image"], {"id": secrets.token_hex(6), "size": 20 * GIB}
+        image = StoredImage(pool="vms", name=made_name(name), kind="image", owner=name, **own)
+        self.cluster.unused = [*self.cluster.unused, image]
         self.cluster.change()
 
     def do_backup(self, run: Run) -> None:

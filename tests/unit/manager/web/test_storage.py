@@ -105,3 +105,14 @@ def test_the_vms_that_lack_a_copy_are_listed_with_the_progress(desk):
     desk.cluster.now.other_pools = [OtherPool(name="twice", kind="mirrored", node="node1", troubles=troubles)]
     assert "node2 catches up, 3 GiB left" in desk.text("/storage").partition("without two equal copies")[2]
     assert "the copy on node1 may be stale" in desk.text("/storage").partition("without two equal copies")[2]
+
+
+def test_an_image_of_a_vm_is_offered_for_new_vms_and_its_name_is_taken(desk):
+    assert "/do/make_image?vm=own" in desk.text("/vms/own")
+    desk.cluster.unused = [StoredImage(pool="vms", name="base.gold.ffffffff", kind="image", owner="gold")]
+    assert 'value="gold"' in desk.text("/new")
+    assert "/new?system=gold" in desk.text("/images")
+    assert "made of a VM" in desk.text("/storage")
+    for name in ("gold", "spare"):
+        order = {"verb": "make_image", "answers": {"vm": "own", "image": name}}
+        assert f"There is an image {name} already" in desk.client.post("/api/v1/runs", json=order).text

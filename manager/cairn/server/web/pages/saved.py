@@ -110,6 +110,7 @@ def _row(view: View, name: str, one: Snapshot | Backup) -> dict[str, Any]:
         source, title = f"{name}@{one.name}", one.name
         ways = {
             "Roll back": view.way("rollback", name, one.name),
+            "Make an image": view.way("make_image", name, one.name) if view.whole else "",
             "Remove": view.way("remove_snapshot", name, one.name),
         }
         made = f"by {one.by}" if one.by else one.kind if one.kind not in NAMED else ""

@@ -5,6 +5,7 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.names import made_image
 from fastapi import APIRouter
 from fastapi.responses import Response
 
@@ -73,6 +74,7 @@ def unused(view: View, show: str = "") -> dict[str, Any]:
         "detached": [one for one in there if one.kind == "disk" and not one.trashed],
         "bases": bases,
         "current": {one.name for one in bases if images.is_current(view.parts, one.name)},
+        "made": {one.name for one in bases if made_image(one.name)},
         "named": {one.name: one.vms for one in images.images(view.parts)},
         "trash": [one for one in there if one.trashed],
         "vms": {vm.name for vm in view.state.vms},

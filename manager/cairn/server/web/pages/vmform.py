@@ -17,6 +17,7 @@ from cairn.models import Edit, Problem, Role
 from cairn.server.changes.disks import part, pools_of
 from cairn.server.cluster.news.saved import owner
 from cairn.server.guests.images import kinds_of
+from cairn.server.guests.images import made as made_images
 from cairn.server.inventory.inherited import set_by_groups
 from cairn.server.web.entries import change_of
 from cairn.server.web.fields import Field, label, vm_fields
@@ -57,6 +58,7 @@ def fitted(view: View, fields: dict[str, Field], images: Mapping[str, Any] | Non
     """Offer what there is: networks, images, nodes and pools."""
     declared, state = view.declared, view.state
     systems, cds = kinds_of(declared, images or declared.images)
+    systems += [name for name in made_images(view.parts) if name not in systems]
     made = {one.name for one in state.storage.pools} | {one.name for one in state.other_pools}
     there = {
         "network": list(declared.networks),

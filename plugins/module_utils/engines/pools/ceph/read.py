@@ -223,6 +223,18 @@ def clones_of(image: Any, snapshots: list[str]) -> dict[str, list[str]]:
     return found
 
 
+def extents_of(image: Any, *, with_parent: bool) -> list[tuple[int, int]]:
+    """Return place and length of the objects that an open image has."""
+    found: list[tuple[int, int]] = []
+
+    def note(at: int, length: int, exists: bool) -> None:
+        if exists:
+            found.append((at, length))
+
+    image.diff_iterate(0, image.size(), None, note, include_parent=with_parent, whole_object=True)
+    return found
+
+
 def never_cloned(found: Object, item: Object) -> bool:
     """Whether an image that should be a clone has no trace of a parent: its creation may have been interrupted."""
     return bool(item.get("clone_of")) and not (found["parent"] or found["snapshots"] or ORIGIN in found["metadata"])

@@ -20,7 +20,7 @@ from ..names import BACKUP, BACKUP_NAME, DEFINITION, HELD, RECORD
 from ..pool import Pool
 from ..trash import CAME_BACK, Clone, Needs, Trash, Trashed
 from .header import METADATA, number_in
-from .read import Pools, clones_of, librbd, watchers
+from .read import Pools, clones_of, extents_of, librbd, watchers
 
 # The feature of an image that only the second cluster can write to.
 NON_PRIMARY = 1 << 10
@@ -54,6 +54,27 @@ class CephTrash(Trash):
         ):
             return [Clone(f"{one['pool']}/{one['image']}", one["id"]) for one in image.list_children2()]
         return []
+
+    def shared(self, identity: str) -> int:
+        """Count the objects that only its parent has."""
+        sizes: dict[bool, int] = {}
+        with (
+            self.pools.explained(f"{self.pool.name}/{identity}"),
+            read_only_image(self.rbd, self.ioctx, None, image_id=identity) as image,
+        ):
+            for with_parent in (True, False) if self.pools.parent(image) else ():
+                sizes[with_parent] = sum(length for _at, length in extents_of(image, with_parent=with_parent))
+        return max(sizes.get(True, 0) - sizes.get(False, 0), 0)
+
+    def flatten(self, identity: str) -> None:
+        """The QEMU that has its lock does the work, if there is one."""
+        with (
+            self.pools.explained(f"{self.pool.name}/{identity}"),
+            self.rbd.Image(self.ioctx, image_id=identity) as image,
+        ):
+            if self.pools.parent(image):
+                self.pools.await_owner(self.pool.name, image)
+                image.flatten()
 
     def size(self, identity: str) -> int:
         """Read the header."""

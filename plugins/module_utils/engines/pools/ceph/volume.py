@@ -18,7 +18,7 @@ from ..image_plan import describe_watcher, feature_mask
 from ..pool import Volume
 from .changes import has_map
 from .lock import owner_answers
-from .read import clones_of, watchers
+from .read import clones_of, extents_of, watchers
 
 if TYPE_CHECKING:
     from .pool import CephPool
@@ -61,15 +61,8 @@ class CephVolume(Volume):
 
     def extents(self) -> list[tuple[int, int]]:
         """Return the objects that it or its parent has."""
-        found: list[tuple[int, int]] = []
-
-        def note(at: int, length: int, exists: bool) -> None:
-            if exists:
-                found.append((at, length))
-
         with self.pools.explained(self.path):
-            self.image.diff_iterate(0, self.image.size(), None, note, include_parent=True, whole_object=True)
-        return found
+            return extents_of(self.image, with_parent=True)
 
     def shows_holes(self) -> bool:
         """QEMU only asks the object map."""

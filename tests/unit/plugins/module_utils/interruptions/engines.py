@@ -38,6 +38,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.restic impo
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.settings import Settings
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.imports import xva
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.restore import copied
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.snapshot import image
 
 from .world import NODE, Disk, World, volumes_in
 
@@ -162,6 +163,19 @@ class MemoryVolume(Volume):
 
     def remove_snapshot(self, name):
         del self.changed(f"remove the snapshot {name} of").snapshots[name]
+
+    def protect(self, snapshot, *, on=True):
+        self.changed(f"protect the snapshot {snapshot} of")
+
+    def origin(self):
+        return self.disk.parent
+
+    def flatten(self):
+        self.changed("flatten").parent = None
+
+    def clones(self, snapshot):
+        there = ((pool, *one) for pool, disks in Here.world.pools.items() for one in disks.items())
+        return [f"{pool}/{name}" for pool, name, disk in there if disk.parent == f"{self.path}@{snapshot}"]
 
     def roll_back(self, name):
         self.changed(f"roll back to {name}").generation = self.disk.snapshots[name][1]
@@ -596,6 +610,7 @@ def install(monkeypatch):
         },
         copying: {"measure": lambda source: (source.file.size(), 8), "convert": convert},
         job: {"store": save},
+        image: {"pool_of_images": lambda finder: finder.storage["b"]},
         copied: {"fetched": fetched},
         xva: {"read_blocks": lambda disks, _xapi: ((one["export"], 0, packed(FOREIGN)) for one in disks)},
         Vms: {"processors": {}, "wanted_cpus": {}, "find_closed": lambda *_vm: {}},

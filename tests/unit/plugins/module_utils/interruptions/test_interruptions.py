@@ -26,15 +26,17 @@ from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt import a
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.names import (
     DEFINITION,
     HELD,
+    ORIGIN,
     RECORD,
     TRASHED,
     UNFINISHED,
+    made_image,
 )
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.places import place_of
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.pool import PoolSilent, VolumeBusy
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.storage import Storage
 from ansible_collections.cairn.hci.plugins.module_utils.programs.agent import settle, settlers
-from ansible_collections.cairn.hci.plugins.module_utils.verbs import volumes
+from ansible_collections.cairn.hci.plugins.module_utils.verbs import templates, volumes
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.job import VmBackup
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.imports.arrival import ArrivingImages
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.move_disk import definition
@@ -138,6 +140,14 @@ def return_from_the_trash():
     trash("gone", "restored")
 
 
+def imaging():
+    templates.make_image(ASKER, "web1", "gold")
+
+
+def flattening():
+    templates.flatten(ASKER, ["web1"])
+
+
 def emptying():
     if problems := volumes.empty_trash(ASKER, "gone").problems:
         raise ResourceError(problems[0].text)
@@ -158,6 +168,8 @@ OPERATIONS = {
     removal: work.Job.REMOVE,
     trash: work.Job.TRASH,
     return_from_the_trash: work.Job.TRASH,
+    imaging: work.Job.IMAGE,
+    flattening: None,
     emptying: None,
 }
 
@@ -237,6 +249,8 @@ def new_world(kind, is_running, operation, *, is_bound=False):
         world.pools["a"][name] = Disk(str(world.number()), SIZE, world.acknowledged)
     for disk in DISKS:
         world.pools["a"][f"gone.{disk}{TRASHED}1"] = Disk(str(world.number()), SIZE, world.acknowledged)
+    for disk in DISKS if operation is flattening else ():
+        world.kind, world.pools["a"][f"web1.{disk}"].parent = "linked", "b/base.old.01234567@base"
     role = "<meta_attributes><nvpair name='target-role' value='Started'/></meta_attributes>"
     resource = f"<primitive id='vm-web1' class='ocf' provider='cairn' type='vm'>{role}</primitive>"
     if is_bound:
@@ -287,7 +301,9 @@ def examine_volumes(world):
     for pool, there in world.pools.items():
         for name, disk in there.items():
             world.require(not name.endswith((HELD, UNFINISHED)), f"{pool}/{name} is left behind")
-            if TRASHED not in name:
+            if made_image(name):
+                world.require(disk.generation and list(disk.snapshots) == ["base"], "an image is not complete")
+            elif TRASHED not in name:
                 own.setdefault(name.partition(".")[0], []).append((name.partition(".")[2], disk))
     with Storage({"timeout": 1}) as storage:
         snapshots = list_snapshots(storage)
@@ -295,6 +311,7 @@ def examine_volumes(world):
         world.require(sorted(name for name, _disk in disks) == list(DISKS), f"{vm} has too many disks, or too few")
         world.require(len({disk.generation for _name, disk in disks}) == 1, f"{vm} has mixed disks")
         recorded = {one["name"] for one in snapshots.get(vm, [])}
+        world.require(not any(name.startswith("image-") for name in recorded), "an image's snapshot is left behind")
         for name in {name for _name, disk in disks for name in disk.snapshots}:
             held = {disk.snapshots.get(name, (0, None))[1] for _name, disk in disks}
             world.require(name in recorded and len(held) == 1, f"half of the snapshot {name} of {vm} is left behind")
@@ -357,7 +374,7 @@ def test_a_vm_of_one_node(operation, share):
         assert interrupt(operation, "copies", is_running, share, is_bound=True)[1]
 
 
-@pytest.mark.parametrize("operation", [move, rollback, rename, snapshot, clone, backup, restore])
+@pytest.mark.parametrize("operation", [move, rollback, rename, snapshot, clone, backup, restore, imaging])
 def test_a_failover_while_it_goes_on(operation):
     """The VM's node is lost before each write, and the operation runs on another one."""
     before = new_world("copies", True, operation)
@@ -477,13 +494,42 @@ def test_the_timer_leaves_work_alone_that_goes_on(operation):
         assert (len(process.writes), error) == (len(writes), "")
 
 
+def test_an_image_has_the_moment_of_its_snapshot_and_never_changes():
+    world = new_world("linked", True, imaging)
+    with world.process("a person"):
+        for check, changed in ((True, True), (False, True), (False, False)):
+            assert templates.make_image(replace(ASKER, check=check), "web1", "gold", "good").changed == changed
+        assert not templates.make_image(ASKER, "web1", "gold").changed
+    assert world.disk("b/base.gold.ffffffff").generation == world.good
+    examine(world)
+
+
+def test_the_snapshot_of_a_clone_goes_when_nothing_needs_it():
+    world = new_world("linked", True, flattening)
+    with world.process("a person"):
+        for name in DISKS:
+            disk, origin = world.disk(f"a/web1.{name}"), f"a/kept.{name}@clone-web1"
+            disk.parent = disk.notes[ORIGIN] = origin
+            world.disk(f"a/kept.{name}").snapshots["clone-web1"] = (1, 1)
+        record = {"vm": "kept", "reason": "web1 is its clone", "disks": [f"a/kept.{name}" for name in DISKS]}
+        world.disk("a/kept.disk0").notes[f"{RECORD}clone-web1"] = json.dumps(record)
+        other = world.pools["b"]["other.disk0"] = Disk("other", SIZE, parent="a/kept.disk0@clone-web1")
+        assert templates.flatten(replace(ASKER, check=True), ["web1"]).changed
+        assert world.disk("a/web1.disk0").parent
+        assert [templates.flatten(ASKER, ["web1"]).changed for _time in range(2)] == [True, False]
+        assert (world.disk("a/web1.disk1").parent, len(world.disk("a/kept.disk0").snapshots)) == (None, 1)
+        other.parent = None
+        assert templates.flatten(ASKER, ["web1"]).changed
+        assert (world.disk("a/kept.disk0").snapshots, world.disk("a/kept.disk0").notes) == ({}, {})
+
+
 def test_each_job_and_each_operation_is_tried():
     assert set(OPERATIONS.values()) - {None} == set(work.Job) == settlers.SETTLERS.keys()
     # A new operation goes above, or here with the tests that end it at any moment.
     elsewhere = {
         Operation.CHANGE: "each of its writes leaves a whole VM, and the next run plans from there",
         Operation.EXPORT: "it only reads a snapshot",
-        Operation.PURGE: "above, without a note",
+        **dict.fromkeys((Operation.PURGE, Operation.FLATTEN), "above, without a note"),
         Operation.MIGRATE: "operations/test_histories.py",
         Operation.MIRROR: "mirror/ and relocation/ have histories of both clusters",
         **dict.fromkeys((Operation.START, Operation.STOP, Operation.POWER_OFF, Operation.FAILOVER), "one write"),

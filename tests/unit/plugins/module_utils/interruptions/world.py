@@ -29,6 +29,7 @@ class Disk:
     generation: int = 0
     notes: dict = field(default_factory=dict)
     snapshots: dict = field(default_factory=dict)  # name -> ID and generation
+    parent: str | None = None
 
 
 @dataclass

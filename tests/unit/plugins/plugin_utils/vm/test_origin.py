@@ -81,3 +81,15 @@ def test_only_a_copy_of_another_vm_gets_a_new_machine_id(world: Any) -> None:
     world.vms["vm_from"] = "backup:web1"
     seeds = {seed["name"]: "machine-id" in str(seed["user_data"]) for seed in world.plan()["seeds"]}
     assert seeds == {"web1.seed": False, "db1.seed": True}
+
+
+def test_an_image_that_was_made_of_a_vm_needs_no_entry_and_gives_a_new_identity(world: Any) -> None:
+    for node in world.facts.values():
+        node["images"] = {"vms/base.gold.ffffffff": 1 << 30}
+    world.hosts["web1"]["vm_image"] = "gold"
+    plan = world.plan()
+    assert (
+        next(one for one in plan["disks"] if one["name"] == "web1.disk0")["clone_of"] == "vms/base.gold.ffffffff@base"
+    )
+    assert [one["name"] for one in plan["seeds"] if "cairn-identity" in str(one["user_data"])] == ["web1.seed"]
+    assert "source" not in next(one for one in plan["images"] if "gold" in one["name"])

@@ -95,3 +95,12 @@ def test_what_exists_is_neither_made_again_nor_taken_for_a_dropped_pool(bare: Wo
 def test_no_pool_has_the_name_of_the_store(bare: World) -> None:
     bare.nodes["storage_pools"] = {"vms": NAS}
     assert "seeds and UEFI variables are in vms; choose another name" in bare.errors()[0]
+
+
+def test_all_nodes_copy_an_image_that_was_made_of_a_vm(bare: World) -> None:
+    bare.facts["node2"]["image_files"] = ["base.gold.ffffffff"]
+    bare.hosts["web1"]["vm_image"] = "gold"
+    plan: Any = bare.plan()
+    assert next(one for one in plan["disks"] if one["name"] == "web1.disk0")["source"] == f"{FOLDER}/base.gold.ffffffff"
+    assert images_of(plan, "disks", "node1")["base.gold.ffffffff"] == ["node2"]
+    assert images_of(plan, "local_disks", "node3") == {"base.gold.ffffffff": ["node2"]}

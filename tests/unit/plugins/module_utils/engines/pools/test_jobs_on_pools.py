@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import subprocess
 from contextlib import closing
 from dataclasses import replace
 from threading import Event
@@ -13,7 +14,7 @@ from xml.etree import ElementTree as ET
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError, converge
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.vms import domain
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.volumes import images
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.volumes import base_images, images
 from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.connection import binding
 from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.from_xml import disks_of
 from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt.options import Normaliser
@@ -27,7 +28,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.pool impor
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.export import export_named
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.move_disk.move import DiskPlaces
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.restore import vms
-from ansible_collections.cairn.hci.plugins.module_utils.verbs.snapshot import find, rename, rollback
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.snapshot import find, image, rename, rollback
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.snapshot.clone import VmClones
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.snapshot.records import list_snapshots
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.snapshot.resource import VmSnapshots
@@ -341,3 +342,21 @@ def test_a_volume_that_is_being_rolled_back_is_not_reported_as_missing(node):
     node.storage["nas"].create("web1.disk0.cairn-rollback", MIB)
     with closing(images.Images(dict(OPTIONS))) as listing, pytest.raises(ResourceError, match="is being rolled back"):
         listing.read([{"pool": "nas", "name": "web1.disk0"}])
+
+
+@pytest.mark.parametrize("pool", ["nas", "lun"])
+def test_without_ceph_an_image_of_a_vm_is_a_file(node, monkeypatch, tmp_path, pool):
+    monkeypatch.setattr(base_images, "IMAGE_FILES", str(tmp_path / "images"))
+    monkeypatch.setattr(image, "pool_of_images", lambda _finder: None)
+    monkeypatch.setattr(image, "exists", lambda _finder, name: name in base_images.names_here())
+    node.define(pool)
+    wanted = {"name": "gold", "vm": "web1", "snapshot": "", "disk": ""}
+    for mistake, said in (("name", "give a name"), ("snapshot", "no complete snapshot"), ("disk", "one of disk0")):
+        assert said in node.refusal(image.MadeImages, wanted | {mistake: "../x"})
+    if pool == "lun":
+        node.homes["web1"] = "node2"
+        assert "lun is a pool on a SAN, which has no snapshots" in node.refusal(image.MadeImages, wanted)
+        node.homes.clear()
+    node.change(image.MadeImages, wanted)
+    subprocess.run(["qemu-img", "convert", tmp_path / "images/base.gold.ffffffff", tmp_path / "raw"], check=True)
+    assert ((tmp_path / "raw").read_bytes()[:MIB], list_snapshots(node.storage)) == (OLD, {})

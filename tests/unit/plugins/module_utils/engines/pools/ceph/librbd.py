@@ -74,7 +74,7 @@ class Librbd:
         self._numbers, self._lock = itertools.count(), Lock()
         monkeypatch.setattr(rados, "Rados", lambda **_options: Connection({"vms": Pool(self)}))
         monkeypatch.setattr(rbd, "RBD", lambda: self)
-        monkeypatch.setattr(rbd, "Image", lambda _pool, name, **options: Image(self, name, **options))
+        monkeypatch.setattr(rbd, "Image", lambda _pool, name=None, **options: Image(self, name, **options))
 
     def note(self, call):
         with self._lock:
@@ -132,8 +132,10 @@ class Librbd:
 
 
 class Image(Opened):
-    def __init__(self, ceph, name, snapshot=None, read_only=False):
+    def __init__(self, ceph, name, snapshot=None, read_only=False, image_id=None):
         ceph.note("open")
+        name = name or next(name for name, one in ceph.images.items() if one.number == image_id)
+        self.snapshot = snapshot
         self.ceph, self.name, self.own, self.watches = ceph, name, ceph.find(name), not read_only
         if not self.own.has_header or (snapshot and snapshot not in self.own.snapshots):
             raise rbd.ImageNotFound(name)
@@ -180,8 +182,12 @@ class Image(Opened):
         self.snapshot = name
 
     def list_children2(self):
-        clones = [name for name, one in self.ceph.images.items() if one.parent == (self.name, self.snapshot)]
-        return [{"pool": "vms", "image": name, "trash": False} for name in clones]
+        parents = [(self.name, one) for one in self.own.snapshots if self.snapshot in (None, one)]
+        clones = {name: one for name, one in self.ceph.images.items() if one.parent in parents}
+        return [{"pool": "vms", "image": name, "id": one.number, "trash": False} for name, one in clones.items()]
+
+    def diff_iterate(self, _at, _length, _since, note, include_parent, **_options):
+        note(0, self.own.size, bool(self.own.data or (include_parent and self.own.parent)))
 
     def metadata_list(self):
         return list(self.own.metadata.items())

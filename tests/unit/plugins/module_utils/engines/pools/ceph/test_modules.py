@@ -6,7 +6,11 @@ import hashlib
 import itertools
 
 import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.claiming import on_behalf_of
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.stamps import Wish
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.volumes import secure_boot
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.ceph.pool import CephPool
 
 from .librbd import Killed, Librbd
 
@@ -77,6 +81,23 @@ def test_clones_come_after_their_parent(ceph, run, change):
     change(name="base", state="absent", trash=False)
     assert [image["name"] for image in run("rbd_image_info")["images"]] == ["a", "b"]
     assert not ceph.trash
+
+
+def test_a_run_that_removes_an_original_frees_its_clones_if_they_fit(ceph, run, change, monkeypatch):
+    def refuse_overfill(_pool, need, what):
+        if need > room:
+            raise ResourceError(f"{what} takes too much.")
+
+    monkeypatch.setattr(CephPool, "refuse_overfill", refuse_overfill)
+    ceph.add("web1.disk0", MIB, snapshots={"a": True, "b": True})
+    clones = [ceph.add(f"{name}.disk0", MIB, parent=("web1.disk0", name)) for name in "ab"]
+    with on_behalf_of(Wish()):
+        room = MIB
+        assert "vms/a.disk0, vms/b.disk0 independent takes too" in run(name="web1.disk0", state="absent")["msg"]
+        assert (ceph.trash, all(one.parent for one in clones)) == ({}, True)
+        room = 2 * MIB
+        change(name="web1.disk0", state="absent")
+    assert (list(ceph.trash), [one.parent for one in clones]) == (["web1.disk0"], [None, None])
 
 
 def test_what_is_refused_changes_nothing(ceph, run):
