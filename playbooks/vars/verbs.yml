@@ -60,6 +60,12 @@ verbs:
       - {name: vms, title: VMs, type: vms, required: true}
       - {name: snapshot, title: Name, label: true, help: "The default is the present time, such as manual-2026-12-22-170500.", own: true}
       - {name: reason, title: Reason, help: Whoever finds the snapshot later will be grateful., own: true}
+      - name: memory
+        title: With memory
+        type: bool
+        default: false
+        help: After a rollback, the guest goes on where it was. It is paused while its memory is saved.
+        own: true
       - *claimed
 
   - name: snapshots
@@ -104,6 +110,12 @@ verbs:
     questions:
       - {name: vm, title: VM, type: vm, required: true}
       - {name: snapshot, title: Snapshot, type: snapshot, required: true, own: true}
+      - name: memory
+        title: Go on from its memory, if it has any
+        type: bool
+        default: true
+        help: That also starts a VM that is off. Without, the guest boots as after a power cut.
+        own: true
       - *claimed
 
   - name: restore

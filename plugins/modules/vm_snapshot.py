@@ -26,6 +26,12 @@ options:
   reason: &reason
     description: Why it is taken, for those who find it later.
     type: str
+  memory: &memory
+    description:
+      - Whether a new snapshot has the memory of a running VM, too. The VM is paused while that is saved.
+      - A rollback to such a snapshot starts the VM where it was, even if it is off, unless this is V(false).
+    type: bool
+    version_added: 2.0.0
   state: &state
     description:
       - V(rolled_back) shuts the VM down, takes a snapshot of its present state, returns all disks to the snapshot, and
@@ -45,6 +51,7 @@ options:
         <<: *vm
         required: true
       reason: *reason
+      memory: *memory
       state: *state
   storage_vms:
     description: Names of the VMs that run OSDs. They have no snapshots.
@@ -110,6 +117,7 @@ OPTIONS = {
     "name": {"type": "str", "required": True},
     "vm": {"type": "str", "required": True},
     "reason": {"type": "str"},
+    "memory": {"type": "bool"},
     "state": {"type": "str", "choices": ["present", "absent", "rolled_back"], "default": "present"},
 }
 COMMON = {

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from datetime import datetime
 from enum import StrEnum
-from typing import Any, Literal
+from typing import Annotated, Any, Literal
 
-from pydantic import AwareDatetime, BaseModel
+from pydantic import AwareDatetime, BaseModel, BeforeValidator
 
 from cairn.models.problems import Problem
 from cairn.words import duration
@@ -104,6 +104,7 @@ class Snapshot(BaseModel):
     by: str = ""
     reason: str = ""
     clean: bool = False  # the guest's file systems were frozen; otherwise, the disks are as after a power cut
+    memory: Annotated[bool, BeforeValidator(bool)] = False  # after a rollback, the guest goes on where it was
 
 
 class Backup(BaseModel):

@@ -42,10 +42,12 @@ def snapshot(
     vms: Annotated[list[str], "Separate several names by commas."],
     snapshot: Annotated[str, "The default is the present time."] = "",
     reason: Annotated[str, "For whoever finds the snapshot later."] = "",
+    memory: Annotated[bool, "Also save the memory. Each VM is paused meanwhile."] = False,
 ) -> Answer:
     """Take a snapshot of all disks at one moment. The VMs keep running."""
     name = snapshot or time.strftime("manual-%Y-%m-%d-%H%M%S", time.gmtime())
-    return _change(context, "present", [{"vm": vm, "name": name, "reason": reason or None} for vm in vms])
+    own = {"name": name, "reason": reason or None, "memory": memory}
+    return _change(context, "present", [{"vm": vm} | own for vm in vms])
 
 
 @verb("Remove the snapshots", Operation.SNAPSHOT, consent="Remove {snapshot} of {vm}?")
@@ -56,7 +58,11 @@ def remove_snapshot(context: Context, vm: str, snapshot: list[str]) -> Answer:
 
 @verb("Roll all disks back", Operation.ROLLBACK, consent="Shut {vm} down, and return its disks to {snapshot}?")
 def rollback(
-    context: Context, vm: str, snapshot: str, shutdown_timeout: Annotated[int, SHUTDOWN_HELP] = SHUTDOWN_TIMEOUT
+    context: Context,
+    vm: str,
+    snapshot: str,
+    memory: Annotated[bool, "Go on from the snapshot's memory, if it has any; that is the default."] = True,
+    shutdown_timeout: Annotated[int, SHUTDOWN_HELP] = SHUTDOWN_TIMEOUT,
 ) -> Answer:
     """Shut a VM down, return its disks to a snapshot, and start it again. A new snapshot keeps the present state."""
-    return _change(context, "rolled_back", [{"vm": vm, "name": snapshot}], shutdown_timeout)
+    return _change(context, "rolled_back", [{"vm": vm, "name": snapshot, "memory": memory}], shutdown_timeout)

@@ -14,7 +14,7 @@ from collections.abc import Iterable, Iterator
 from ...module_utils.base.problem import mistake
 from ...module_utils.base.resource import ResourceError
 from ...module_utils.base.units import parse_size
-from ...module_utils.engines.pools.names import PROOF
+from ...module_utils.engines.pools.names import MEMORY, PROOF
 from ..common import ip
 from ..common.notations import mac_address
 from ..common.schema import DEFAULT_POOL, POOLS, Problems, nearest, some
@@ -223,7 +223,7 @@ def check_disk_options(vm: Machine, inventory: Inventory) -> Iterator[str]:
     there, names = [*pools(inventory), *inventory.storage_pools], set()
     for number, disk in enumerate(vm.get("vm_disks")):
         where, name = f"vm_disks[{number}]", disk.get("name") or f"disk{number}"
-        if name in names or name == "seed":
+        if name in names or name in ("seed", MEMORY):
             yield mistake(where, f"{where}.name: {name!r} is taken; choose another.")
         if not _DISK_NAME.fullmatch(name) and f"{vm.name}.{name}" not in inventory.dotted_disks:
             rename = " If the image exists, stop the VM, and rename the image with 'rbd rename' first."

@@ -14,7 +14,7 @@ from ...module_utils.base.resource import Object
 from ...module_utils.base.units import natural
 from ...module_utils.cluster.operations.records import Record
 from ...module_utils.cluster.operations.work import Job, notes_in
-from ...module_utils.engines.pools.names import HELD, split
+from ...module_utils.engines.pools.names import HELD, MEMORY, split
 from ..cluster.inventory import Inventory, answers, homes
 
 
@@ -44,7 +44,8 @@ def stored(inventory: Inventory) -> dict[str, set[str]]:
     found: dict[str, set[str]] = {}
     for path in inventory.volumes:
         vm, _dot, name = split(path)[1].removesuffix(HELD).rpartition(".")
-        found.setdefault(vm, set()).add(name)
+        if name != MEMORY:
+            found.setdefault(vm, set()).add(name)
     return found
 
 

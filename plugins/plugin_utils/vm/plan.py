@@ -14,7 +14,7 @@ from collections.abc import Iterable
 from ...module_utils.base.resource import Object, given
 from ...module_utils.base.units import parse_size
 from ...module_utils.engines.ovn.port import BRIDGE, port_name
-from ...module_utils.engines.pools.names import BASE_SNAPSHOT, IMAGE_FILES, path_of
+from ...module_utils.engines.pools.names import BASE_SNAPSHOT, IMAGE_FILES, MEMORY, path_of
 from ..cluster.inventory import Inventory, Machine, first_pool, homes
 from ..cluster.networks import VmNetworks
 from ..cluster.plan_types import ProtectedParts, StorageVmPlan, VmParts, VmSummary
@@ -280,6 +280,9 @@ class VmPlan:
         }
         states = {f"{vm.name}.{kind}": self.pool for kind in (guest.NVRAM, guest.TPM)}
         images |= {name: pool for name, pool in states.items() if f"{pool}/{name}" in self.existing}
+        memory = f"{vm.name}.{MEMORY}"
+        if home := next((pool for pool in images.values() if f"{pool}/{memory}" in self.existing), None):
+            images[memory] = home
         return [{"name": name, "pool": pool, "state": "absent", "trash": True} for name, pool in images.items()]
 
     def leased(self, vm: Machine) -> dict[str, str] | None:

@@ -51,17 +51,19 @@ def read_note(domain: Any) -> dict[str, str]:
 
 
 def is_overdue(domain: Any) -> bool:
-    """Whether the note is older than any snapshot may take."""
-    return abs(time.time() - float(_element(domain).get("at", "0"))) > LIMIT
+    """Whether the note is older than its snapshot may take."""
+    note = _element(domain)
+    return abs(time.time() - float(note.get("at", "0"))) > int(note.get("limit", LIMIT))
 
 
-def write_note(domain: Any, command: str, unit: str | None) -> None:
+def write_note(domain: Any, command: str, unit: str | None, limit: int = LIMIT) -> None:
     """Note the unit that will carry out a command; None takes the command out. libvirt refuses that in a migration."""
     libvirt, old = _libvirt(), read_note(domain)
     note = {key: value for key, value in (old | {command: unit}).items() if value is not None}
     if note != old:
         at = _element(domain).get("at", "0") if unit is None else f"{time.time():.0f}"
         element = ET.Element("since", note, command=RESUME if RESUME in note else THAW, at=at)
+        element.attrib |= {} if limit == LIMIT else {"limit": str(limit)}
         text, live = ET.tostring(element, "unicode") if note else None, libvirt.VIR_DOMAIN_AFFECT_LIVE
         domain.setMetadata(libvirt.VIR_DOMAIN_METADATA_ELEMENT, text, PREFIX, NAMESPACE, live)
 

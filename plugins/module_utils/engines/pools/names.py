@@ -27,6 +27,8 @@ FOLDERS = "/var/lib/cairn/pools"
 RAW_COPY = "copy.raw"
 # Without Ceph, each node has the images of vm_images that it needs as qcow2 files there.
 IMAGE_FILES = "/var/lib/cairn/images"
+# After a VM's name and a dot: the volume whose snapshots have the memory that belongs to those of its disks.
+MEMORY = "cairn-memory"
 # The snapshot of a base image from which disks are cloned.
 BASE_SNAPSHOT = "base"
 # The version of a base image that was made of a VM. Any other has the beginning of its file's checksum there.

@@ -221,6 +221,14 @@ def permitted(records: Callable[[str, str, tuple[str, ...]], dict[str, str]], na
     return newer or xml, cpu
 
 
+def resumed(connection: libvirt.virConnect, name: str) -> bool:
+    """Start a guest from the memory of the snapshot that it was just rolled back to, if there is any."""
+    try:
+        return bool(library("cluster.volumes.resuming").resume(connection, name))
+    except library("base.resource").ResourceError as error:
+        raise Failure(str(error)) from error
+
+
 def start(name: str) -> int:
     """Start the guest from the registry."""
     until = deadline()
@@ -239,7 +247,8 @@ def start(name: str) -> int:
             xml = library("engines.libvirt.arrival").fitted(xml)
         common = with_cpu(xml, cpu)
         try:
-            connection.createXML(common)
+            if not resumed(connection, name):
+                connection.createXML(common)
         except libvirt.libvirtError:
             if common == xml:
                 raise

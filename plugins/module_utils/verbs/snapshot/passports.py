@@ -12,7 +12,7 @@ from collections.abc import Collection
 
 from ...cluster.operations import identities
 from ...cluster.operations.records import Record
-from ...engines.pools.names import INSTANCE, split
+from ...engines.pools.names import INSTANCE, MEMORY, split
 from ...engines.pools.storage import Storage
 
 SEED = "seed"
@@ -39,7 +39,7 @@ class Passports:
         found: dict[str, list[str]] = {vm: [] for vm in vms}
         for name, pool in sorted((name, pool) for pool, names in self.listed.items() for name in names):
             vm, _dot, part = name.rpartition(".")
-            if vm in found and part != SEED:
+            if vm in found and part not in (SEED, MEMORY):
                 found[vm].append(f"{pool}/{name}")
         stale = self.storage.stale(path for paths in found.values() for path in paths)
         return {vm: [path for path in paths if path not in stale] for vm, paths in found.items()}

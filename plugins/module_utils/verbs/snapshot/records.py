@@ -28,7 +28,7 @@ def list_snapshots(
     Each has `name`, `at` (ISO time), `kind`, `by`, `reason`, `clean` (false: the disks are as after a power cut), `why`
     (not), `disks` (`pool/image`), `id` (of the first disk's snapshot; they only ever grow), `taken` (false: it is
     being taken, or that was interrupted) and `complete` (whether every disk still has it). With `space`, `held` is the
-    number of bytes that only it and older ones need.
+    number of bytes that only it and older ones need. One with `memory` has that, too; see cluster/volumes/memory.py.
     """
     wanted = None if vms is None else set(vms)
     found: dict[str, list[Object]] = {}
@@ -72,7 +72,7 @@ def with_disks(storage: Storage, records: list[Object], *, space: bool) -> list[
             "id": there[one["disks"][0]].get(one["name"], 0),
             "complete": one["taken"] and all(one["name"] in there[disk] for disk in one["disks"]),
         }
-        | ({"held": held.get(one["name"], 0)} if space else {})
+        | ({"held": held.get(one["name"], 0) + one.get("memory", {}).get("size", 0)} if space else {})
         for one in records
     ]
 

@@ -17,6 +17,7 @@ from ...engines.pools.names import split
 from ...engines.pools.pool import PoolSilent
 from ...engines.pools.storage import StorageResource
 from .find import FoundVm, VmFinder, cluster_settings
+from .memory import check_resuming, check_saving
 from .records import list_snapshots, refuse_unfinished
 from .rollback import Rollback
 from .take import check_name, check_pools_of, remove_snapshots, take
@@ -97,6 +98,7 @@ class VmSnapshots(ClaimsFirst, FinderResource):
         new = [item["vm"] for item in wanted or [] if self.identity(item) not in found and item["state"] == "present"]
         # Another node may have the records, or the pool that has them may be silent.
         new += [item["vm"] for item in wanted or [] if item["vm"]] if self.storage.capabilities else []
+        new += [item["vm"] for item in wanted or [] if resumes(found.get(self.identity(item)), item)]
         self.vms = finder.find(new) if new else {}
         return {key: found[key] for key in map(self.identity, wanted or []) if key in found}
 
@@ -113,14 +115,23 @@ class VmSnapshots(ClaimsFirst, FinderResource):
             return remove() if current else []
         if state == "rolled_back":
             return self.plan_rollback(current, wanted)
+        return self.plan_new(current, wanted)
+
+    def plan_new(self, current: Object | None, wanted: Object) -> list[Change]:
+        """Check that a snapshot can be taken, unless it is there."""
+        vm, name = wanted["vm"], wanted["name"]
         if current and current["taken"]:
+            if wanted.get("memory") and "memory" not in current:
+                self.warnings.append(f"{vm} has a snapshot {name} already, which has no memory.")
             return []
         check_name(name)
         if current is None:
             if vm not in self.vms:
                 raise ResourceError(f"{vm}: no node that answers has this VM; run site.yml to create it.")
             check_pools_of(self.connected(), self.vms[vm])
-        return create(wanted)
+            if wanted.get("memory") and self.vms[vm].node is not None:
+                check_saving(self.storage, self.vms[vm])
+        return create(wanted, ignore=("state", "memory"))
 
     def plan_rollback(self, current: Object | None, wanted: Object) -> list[Change]:
         """Check that all disks can be rolled back."""
@@ -134,7 +145,11 @@ class VmSnapshots(ClaimsFirst, FinderResource):
         refuse_unfinished(self.connected().storage, current["disks"])
         if sum(item["vm"] == vm and item["state"] == "rolled_back" for item in self.wanted) > 1:
             raise ResourceError(f"{vm} can only be rolled back to one snapshot.")
-        return [Change("state", "present", "rolled_back", "roll back")]
+        changes = [Change("state", "present", "rolled_back", "roll back")]
+        if resumes(current, wanted):
+            check_resuming(self.storage, self.vms.get(vm) or self.connected().get(vm), current)
+            changes.append(Change("guest", None, "runs on from its memory", "roll back"))
+        return changes
 
     def predict(self, current: Object | None, wanted: Object, changes: list[Change]) -> Object | None:
         """A rollback keeps the snapshot."""
@@ -150,7 +165,11 @@ class VmSnapshots(ClaimsFirst, FinderResource):
             except ResourceError as error:
                 errors.append(str(error))
 
-        back = [current for current, wanted, _changes in work if current and wanted["state"] == "rolled_back"]
+        back = [
+            current if resumes(current, wanted) else current | {"memory": None}
+            for current, wanted, _changes in work
+            if current and wanted["state"] == "rolled_back"
+        ]
         with ThreadPoolExecutor(THREADS) as threads:
             list(threads.map(attempt, [one for one in work if one[1]["state"] != "rolled_back"]))
         if errors:
@@ -165,6 +184,12 @@ class VmSnapshots(ClaimsFirst, FinderResource):
             remove_snapshots(finder.storage, vm, [name], finder)
         if wanted["state"] == "present":
             found = self.vms.get(vm) or finder.get(vm)
-            one = take(finder, found, name, by=self.params["by"] or "", reason=wanted["reason"] or "")
+            by, reason = self.params["by"] or "", wanted["reason"] or ""
+            one = take(finder, found, name, memory=bool(wanted.get("memory")), by=by, reason=reason)
             if one["why"]:
                 warn(f"{vm}: its file systems were not frozen, so {name} is as after a power cut: {one['why']}.")
+
+
+def resumes(snapshot: Object | None, wanted: Object) -> bool:
+    """Whether a rollback is to a snapshot with memory, and isn't told to do without."""
+    return wanted["state"] == "rolled_back" and "memory" in (snapshot or {}) and wanted.get("memory") is not False

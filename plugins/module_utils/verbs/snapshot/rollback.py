@@ -14,18 +14,24 @@ from __future__ import annotations
 from contextlib import suppress
 from dataclasses import replace
 
+from ...base.command import wait
 from ...base.resource import Object, ResourceError
 from ...cluster.ha.power import PowerOptions, set_power
-from ...cluster.operations import work
+from ...cluster.operations import stamps, work
 from ...cluster.operations.claims import confirm, held_since
+from ...cluster.volumes import resuming
 from ...engines.libvirt.connection import explained
 from ...engines.libvirt.power import Guest
 from ...engines.libvirt.spec import SHUTDOWN_TIMEOUT
 from ...engines.pools.names import HELD, ROLLED_BACK, split
 from ...engines.pools.storage import Storage
 from .find import OWN, FoundVm, VmFinder
+from .memory import discard_files
 from .records import find_image, refuse_unfinished
 from .take import take, utc_time
+
+# After a guest runs, its node has so long to note that it has its memory.
+REPORT_SECONDS = 10
 
 
 def refuse_used(storage: Storage, paths: list[str]) -> None:
@@ -87,6 +93,8 @@ def settle(finder: VmFinder, note: work.Note) -> None:
         # A start that fails is named as such, and the note must not hold back its remedy.
         with suppress(ResourceError):
             turn(params, {note.vm: note.details["power"]}, note.since)
+    if resuming.LOST in note.details and work.reread(finder.store, note).details[resuming.LOST]:
+        discard_files(finder, note.vm)
 
 
 class Rollback:
@@ -112,7 +120,7 @@ class Rollback:
                 except ResourceError as error:
                     errors.append(str(error))
         finally:
-            self.end()
+            errors += self.end()
         if errors:
             raise ResourceError("\n".join(errors))
 
@@ -133,13 +141,38 @@ class Rollback:
             confirm(name)
         work.begin(self.finder.store, *self.notes.values())
 
-    def end(self) -> None:
-        """Start the VMs that ran, except those whose disks are not whole."""
+    def end(self) -> list[str]:
+        """Start the VMs that ran, except those whose disks are not whole. Return which didn't get their memory."""
         whole = [note for note in self.notes.values() if not note.needs_person]
+        with_memory = [note for note in whole if resuming.LOST in note.details]
         try:
+            for note in with_memory:
+                self.resume_bound(note.vm)
             turn(self.params, {one.vm: one.details["power"] for one in whole if one.details["power"] != "stopped"})
+            return list(filter(None, map(self.lost_memory, with_memory)))
         finally:
+            for note in with_memory:
+                discard_files(self.finder, note.vm)
             work.end(self.finder.store, *whole)
+
+    def resume_bound(self, name: str) -> None:
+        """Start a VM of one node from its memory. `settle` never does: libvirt's autostart may have booted it since."""
+        is_off = stamps.switched_off(self.finder.store, stamps.Wish(as_of=held_since(name)), [name])
+        if not (is_off or (vm := self.finder.get(name)).managed or vm.node):
+            for node in list(self.finder.definitions(name))[:1]:
+                resuming.resume(self.finder.connection(node), name)
+
+    def lost_memory(self, note: work.Note) -> str:
+        """Return a sentence if a VM has not gone on from its memory."""
+
+        def why() -> str:
+            return str(work.reread(self.finder.store, note).details[resuming.LOST])
+
+        wait(lambda: why() != resuming.UNDER_WAY, REPORT_SECONDS)
+        reason = why().removesuffix(".")
+        return (
+            f"The disks of {note.vm} are rolled back, but it has not got its memory back: {reason}." if reason else ""
+        )
 
     def roll_back(self, name: str, snapshot: Object) -> None:
         """Save the present state of the disks, unless they are half rolled back; then roll them back."""
@@ -158,4 +191,9 @@ class Rollback:
             confirm(name)
             return_image(self.storage, path + HELD, snapshot["name"])
         let_start(self.storage, paths)
-        self.notes[name] = work.advance(store, self.notes[name], work.Hold.OPERATIONS)
+        more: Object = {}
+        if snapshot.get("memory"):
+            # The memory only waits as long as the note, so a VM that was off starts, too.
+            is_paused = self.notes[name].details["power"] == "paused"
+            more = resuming.waiting(snapshot) | {"power": "paused" if is_paused else "running"}
+        self.notes[name] = work.advance(store, self.notes[name], work.Hold.OPERATIONS, **more)

@@ -29,6 +29,8 @@ from .find import FoundVm, VmFinder
 
 # Seconds to let a guest go on.
 RELEASE = 10
+# For so long after its limit, the unit tries that.
+RETRY_SECONDS = 840
 AGENT = "devices/channel/target[@name='org.qemu.guest_agent.0']"
 # $1: seconds, $2: the process to watch; then the text of a program, and its arguments.
 GUARD = 'timeout "$1" tail --pid="$2" -f /dev/null; shift 2; exec /usr/bin/python3 -I -c "$@"'
@@ -54,13 +56,14 @@ class Stillness:
     If that only shows at the end, it is NotStill; used once more, the same object pauses the VM instead of freezing it.
     """
 
-    def __init__(self, finder: VmFinder, vm: FoundVm) -> None:
-        """Nothing happens yet."""
+    def __init__(self, finder: VmFinder, vm: FoundVm, saving: int = 0) -> None:
+        """Nothing happens yet. With seconds for `saving` its memory, it is always paused, and for so much longer."""
+        self.limit, self.has_parts = LIMIT + saving, len(vm.images) > 1 or bool(saving)
         self.finder = finder
         self.vm = vm
         self.libvirt = binding()
         self.clean = vm.node is None
-        self.why = ""
+        self.why = "its memory has what was not written yet" if saving else ""
         self._command = self._unit = ""
 
     def __enter__(self) -> Stillness:
@@ -69,7 +72,7 @@ class Stillness:
             return self
         if self.vm.domain is None:
             self.why = self.finder.silent.get(self.vm.node, f"libvirt on {self.vm.node} does not answer")
-            if len(self.vm.images) > 1:
+            if self.has_parts:
                 raise self._unpaused(self.why)
             return self
         with explained(f"domain {self.vm.name}"):
@@ -81,13 +84,13 @@ class Stillness:
             self.why = self.why or agent_missing(self.vm.domain) or ("" if running else "the VM is paused")
             if not self.why:
                 self._freeze()
-            if not self.clean and len(self.vm.images) > 1:
+            if not self.clean and self.has_parts:
                 self._pause()
         return self
 
     def __exit__(self, error: object, *_details: object) -> None:
         """Let the VM go on."""
-        if self._command and not self._release() and len(self.vm.images) > 1 and not error:
+        if self._command and not self._release() and self.has_parts and not error:
             raise NotStill(
                 f"{self.vm.name} may have gone on during its snapshot, so its disks would be of different moments; "
                 f"try again. ({self.why})"
@@ -144,12 +147,12 @@ class Stillness:
         # The unit of an earlier snapshot may still be asking an agent that hangs.
         self._unit = f"cairn-{command}-{self.vm.name}-{uuid.uuid4().hex[:8]}"
         program = (inspect.getsource(release), command, self.vm.name, self._unit, *uris)
-        words = ("sh", "-c", GUARD, "sh", str(LIMIT), str(os.getpid()), *program)
+        words = ("sh", "-c", GUARD, "sh", str(self.limit), str(os.getpid()), *program)
         unit = (f"--unit={self._unit}", f"--description=Let {self.vm.name} go on after its snapshot")
-        run("systemd-run", "--quiet", "--collect", *unit, "-p", "RuntimeMaxSec=900", *words)
+        run("systemd-run", "--quiet", "--collect", *unit, "-p", f"RuntimeMaxSec={self.limit + RETRY_SECONDS}", *words)
         self._command = command
         try:
-            write_note(self.vm.domain, command, self._unit)
+            write_note(self.vm.domain, command, self._unit, self.limit)
         except self.libvirt.libvirtError:
             # A migration may just have begun.
             self._release()

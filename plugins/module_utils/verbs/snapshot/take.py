@@ -23,12 +23,14 @@ from ...cluster.operations import work
 from ...cluster.operations.claims import claim, confirm
 from ...cluster.operations.conflicts import Operation
 from ...cluster.volumes.creation import require_node
+from ...cluster.volumes.memory import forget
 from ...engines.libvirt.connection import explained
 from ...engines.libvirt.pull import end_backup, is_backed_up
 from ...engines.pools.names import DEFINITION, RECORD, split
 from ...engines.pools.pool import Volume
 from ...engines.pools.storage import Storage
 from .find import FoundVm, VmFinder, cluster_settings
+from .memory import Saving, discard_files, refuse_paused, saving
 from .records import find_image, list_snapshots
 from .still import NotStill, Stillness, release_now
 
@@ -78,10 +80,13 @@ def check_name(name: str) -> None:
         )
 
 
-def take(finder: VmFinder, vm: FoundVm, name: str, *, kind: str = "manual", **notes: str) -> Object:
+def take(
+    finder: VmFinder, vm: FoundVm, name: str, *, kind: str = "manual", memory: bool = False, **notes: str
+) -> Object:
     """Take a snapshot of all disks of a VM at one moment; return its record, as `list_snapshots` does.
 
     `kind`: manual, hourly, daily, weekly, monthly, backup or rollback. `notes`: `by`, `reason`. Claim, then find `vm`.
+    With `memory`, that of a VM that isn't off is saved in the same pause.
     """
     check_pools_of(finder, vm)
     check_name(name)
@@ -95,15 +100,21 @@ def take(finder: VmFinder, vm: FoundVm, name: str, *, kind: str = "manual", **no
             raise ResourceError(f"{vm.name} already has a snapshot {name}; choose another name.")
         confirm(vm.name)
         undo = partial(remove_parts, storage, vm.images, name, vm.guest)
-        stack.enter_context(work.doing(finder.store, [note_of(vm.name, name, vm.images)], undo))
-        stillness = Stillness(finder, vm)
+        note = note_of(vm.name, name, vm.images, memory=memory and vm.node is not None)
+        stack.enter_context(work.doing(finder.store, [note], undo))
+        saver = stack.enter_context(saving(finder, vm)) if note.details.get("memory") else None
+        record |= {"memory": {"pool": saver.pool.name}} if saver else {}
+        stillness = Stillness(finder, vm, saver.seconds) if saver else Stillness(finder, vm)
         try:
-            record = attempt(stillness, images, name, record)
+            record = attempt(stillness, images, name, record, saver)
         except NotStill:
             # The freeze has ended too early, so the second attempt pauses the VM.
             undo()
             confirm(vm.name)
-            record = attempt(stillness, images, name, record)
+            record = attempt(stillness, images, name, record, saver)
+        if saver:
+            record |= {"memory": saver.keep(name), "why": ""}
+            confirm(vm.name)
         first.await_owner()
         first.set_note(RECORD + name, json.dumps(versioned("snapshot", record)))
         identity = first.snapshots().get(name, 0)
@@ -112,7 +123,7 @@ def take(finder: VmFinder, vm: FoundVm, name: str, *, kind: str = "manual", **no
     return record | {"name": name, "id": identity, "complete": True}
 
 
-def attempt(stillness: Stillness, images: dict[str, Volume], name: str, record: Object) -> Object:
+def attempt(stillness: Stillness, images: dict[str, Volume], name: str, record: Object, saver: Saving | None) -> Object:
     """Take the snapshot of each open image while the VM stands still, and return the complete record."""
     first, record = images[record["disks"][0]], record | {"at": utc_time(), "clean": False, "why": "", "taken": False}
     # If this process dies, the record shows whose the snapshots are.
@@ -124,12 +135,14 @@ def attempt(stillness: Stillness, images: dict[str, Volume], name: str, record: 
         stack.enter_context(stillness)
         at = utc_time()
         snap_all(images, name, threads)
+        if saver:
+            saver.save()
     return record | {"at": at, "clean": stillness.clean, "why": stillness.why, "taken": True}
 
 
-def note_of(vm: str, name: str, paths: Sequence[str]) -> work.Note:
-    """Return the note for taking or removing a snapshot."""
-    return work.Note(vm, work.Job.SNAPSHOT, work.Hold.NOTHING, {"volumes": list(paths)}, name)
+def note_of(vm: str, name: str, paths: Sequence[str], *, memory: bool = False) -> work.Note:
+    """Return the note for taking or removing a snapshot. With `memory`, a node may have a file of that."""
+    return work.Note(vm, work.Job.SNAPSHOT, work.Hold.NOTHING, {"volumes": list(paths), "memory": memory}, name)
 
 
 def settle(finder: VmFinder, note: work.Note) -> None:
@@ -139,6 +152,8 @@ def settle(finder: VmFinder, note: work.Note) -> None:
         release_now(vm)
     else:
         require_node(storage, note, note.details["volumes"])
+    if note.details.get("memory"):
+        discard_files(finder, note.vm)
     there = list_snapshots(storage, [note.vm]).get(note.vm, [])
     guest = guest_of(storage, note.vm, finder)
     if not any(one["name"] == note.subject and one["complete"] for one in there):
@@ -211,10 +226,18 @@ def check_clones(storage: Storage, path: str, name: str) -> None:
 
 def remove_parts(storage: Storage, paths: Sequence[str], name: str, guest: Any = None) -> None:
     """Remove a snapshot from each disk that has it, and its record last, so that an interruption leaves no trace."""
+    record: Object = {}
+    for path in paths[:1]:
+        with storage.volume(path, read_only=True) as image:
+            record = json.loads(image.note(RECORD + name) or "{}")
+    if "memory" in record and not record["taken"]:
+        refuse_paused(record["vm"], guest)
     for path in reversed(paths):
         with storage.volume(path, domain=guest) as image:
             if name in image.snapshots():
                 image.remove_snapshot(name)
             if path == paths[0]:
+                if "memory" in record:
+                    forget(storage, record["vm"], name, record["memory"])
                 for key in (DEFINITION, RECORD):
                     image.remove_note(key + name)

@@ -177,7 +177,9 @@ class Nodes:
         now = datetime.now(UTC)
         name, reason = run.answers.get("snapshot") or f"{now:%Y%m%d-%H%M%S}", run.answers.get("reason", "")
         for vm in run.answers["vms"]:
-            self.cluster.saved(vm).snapshots.append(Snapshot(name=name, at=now, by=run.author, reason=reason))
+            self.cluster.saved(vm).snapshots.append(
+                Snapshot(name=name, at=now, by=run.author, reason=reason, memory=run.answers.get("memory", False))
+            )
         self.cluster.change()
 
     def do_remove_snapshot(self, run: Run) -> None:

@@ -114,6 +114,7 @@ def _row(view: View, name: str, one: Snapshot | Backup) -> dict[str, Any]:
             "Remove": view.way("remove_snapshot", name, one.name),
         }
         made = f"by {one.by}" if one.by else one.kind if one.kind not in NAMED else ""
-        about = ", ".join(part for part in (one.reason, made, "" if one.clean else "as after a power cut") if part)
+        state = "with memory" if one.memory else "" if one.clean else "as after a power cut"
+        about = ", ".join(part for part in (one.reason, made, state) if part)
     copy = f"/new?{urlencode({'source': source})}" if view.creates else ""
     return {"at": one.at, "title": title, "about": about, "copy_from": copy, "ways": ways}

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import sys
 from concurrent.futures import Future
-from contextlib import nullcontext, suppress
+from contextlib import contextmanager, nullcontext, suppress
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from types import SimpleNamespace as Names
@@ -17,7 +17,10 @@ from ansible_collections.cairn.hci.plugins.module_utils.base.resource import Res
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations import claims, stamps, work
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker import cli, outcome
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.vm import Vms, powers
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.vms import registry
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.volumes import memory
 from ansible_collections.cairn.hci.plugins.module_utils.engines import etcd
+from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt import saved
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools import copying, storage
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.capabilities import CAPABILITIES, Capabilities
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.places import volume_of
@@ -313,6 +316,9 @@ class Domain:
         self.changed("end")
         del Here.world.guests[self.own]
 
+    def info(self):
+        return self.state()[0], 1024
+
     def jobinfo(self):
         return [libvirt.VIR_DOMAIN_JOB_NONE]
 
@@ -399,6 +405,48 @@ def create(text):
 
 
 LIBVIRT = Names(listAllDomains=domains, lookupByName=look_up, createXML=create, defineXML=define, close=lambda: None)
+
+
+class SavedMemory:
+    """A guest remembers its last write, and must find just that on its disks."""
+
+    def __init__(self, vm):
+        self.vm, self.content = vm, b""
+
+    def save(self, domain):
+        domain.changed("save the memory of")
+        self.content = packed(Here.world.acknowledged)
+
+    def size(self):
+        return len(self.content)
+
+    def read(self, _block):
+        return [self.content]
+
+    def write(self, blocks):
+        self.content = b"".join(blocks)
+
+    def restore(self):
+        world = Here.world
+        world.write(f"restore {self.vm}")
+        create(world.bound.get(self.vm) or registry.read(MemoryStore())[0][self.vm])
+        world.require(self.content == packed(world.acknowledged), f"{self.vm} has the memory of other disks")
+        world.resumed += 1
+
+
+@contextmanager
+def saved_memory(_connection, vm, _size):
+    Here.world.write(f"make a file for {vm}")
+    Here.world.files.add(vm)
+    try:
+        yield SavedMemory(vm)
+    finally:
+        discard(None, vm)
+
+
+def discard(_connection, vm):
+    Here.world.write(f"delete the file of {vm}")
+    Here.world.files.discard(vm)
 
 
 def transition():
@@ -610,6 +658,8 @@ def install(monkeypatch):
         },
         copying: {"measure": lambda source: (source.file.size(), 8), "convert": convert},
         job: {"store": save},
+        saved: {"saved_memory": saved_memory, "discard": discard},
+        memory: {"options_here": lambda _seconds: {"timeout": 1}},
         image: {"pool_of_images": lambda finder: finder.storage["b"]},
         copied: {"fetched": fetched},
         xva: {"read_blocks": lambda disks, _xapi: ((one["export"], 0, packed(FOREIGN)) for one in disks)},

@@ -22,10 +22,12 @@ from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations impor
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.claiming import on_behalf_of
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.conflicts import Operation
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.vms import registry
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.volumes import resuming
 from ansible_collections.cairn.hci.plugins.module_utils.engines.libvirt import arrival
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.names import (
     DEFINITION,
     HELD,
+    MEMORY,
     ORIGIN,
     RECORD,
     TRASHED,
@@ -85,6 +87,18 @@ def snapshot_removal():
 def rollback():
     Here.world.asked.append(Here.world.good)
     snapshot("good", "rolled_back")
+
+
+def snapshot_with_memory():
+    task("vm_snapshot", snapshots=[{"vm": "web1", "name": "awake", "memory": True}])
+
+
+def removal_with_memory():
+    snapshot("good", "absent")
+
+
+def rollback_with_memory():
+    rollback()
 
 
 def clone():
@@ -158,6 +172,9 @@ OPERATIONS = {
     snapshot: work.Job.SNAPSHOT,
     snapshot_removal: work.Job.SNAPSHOT,
     rollback: work.Job.ROLLBACK,
+    snapshot_with_memory: work.Job.SNAPSHOT,
+    removal_with_memory: work.Job.SNAPSHOT,
+    rollback_with_memory: work.Job.ROLLBACK,
     clone: work.Job.CLONE,
     rename: work.Job.RENAME,
     move: work.Job.MOVE,
@@ -218,6 +235,9 @@ def timer_of_a_witness():
 
 TIMERS = (timer, interrupted_timer, timer_of_a_witness)
 FOLLOWERS = (start, shutdown, failover, node_shutdown, start_without_a_claim, *TIMERS, *OPERATIONS)
+# In their worlds, the snapshot `good` has memory. Elsewhere, they would only repeat the others.
+REMEMBERING = (removal_with_memory, rollback_with_memory)
+FOLLOWERS = tuple(one for one in FOLLOWERS if one not in REMEMBERING)
 
 
 def run(operation, writes=float("inf")):
@@ -265,7 +285,7 @@ def new_world(kind, is_running, operation, *, is_bound=False):
         world.good, world.identity = None, identities.of(MemoryStore(), "web1")["identity"]
         if operation is not move or (kind == "linked" and not is_running):
             snapshot("old")
-            snapshot("good")
+            task("vm_snapshot", snapshots=[{"vm": "web1", "name": "good", "memory": operation in REMEMBERING}])
             world.good = world.disk("a/web1.disk0").snapshots["good"][1]
         world.let_guests_write()
         power("running" if is_running else "stopped")
@@ -285,6 +305,7 @@ def examine(world):
     world.require(not work.notes(MemoryStore()), "a note is left behind")
     for guest in world.guests.values():
         world.require(not (guest.paused or guest.metadata or guest.copy), "a guest is left behind")
+    world.require(not world.files, "a file with memory is left behind")
     examine_volumes(world)
     world.let_guests_write()
     world.require_kept()
@@ -297,12 +318,14 @@ def examine(world):
 
 
 def examine_volumes(world):
-    own = {}
+    own, memories = {}, {}
     for pool, there in world.pools.items():
         for name, disk in there.items():
             world.require(not name.endswith((HELD, UNFINISHED)), f"{pool}/{name} is left behind")
             if made_image(name):
                 world.require(disk.generation and list(disk.snapshots) == ["base"], "an image is not complete")
+            elif name.endswith(MEMORY):
+                memories[name.partition(".")[0]] = set(disk.snapshots)
             elif TRASHED not in name:
                 own.setdefault(name.partition(".")[0], []).append((name.partition(".")[2], disk))
     with Storage({"timeout": 1}) as storage:
@@ -315,6 +338,10 @@ def examine_volumes(world):
         for name in {name for _name, disk in disks for name in disk.snapshots}:
             held = {disk.snapshots.get(name, (0, None))[1] for _name, disk in disks}
             world.require(name in recorded and len(held) == 1, f"half of the snapshot {name} of {vm} is left behind")
+        awake = {one["name"] for one in snapshots.get(vm, []) if "memory" in one}
+        # The disks that a restore or a move has put into the trash still have their records.
+        is_replaced = any(name.startswith((f"{vm}.disk0{TRASHED}", f"{vm}.disk0{HELD}")) for name in world.pools["a"])
+        world.require(is_replaced or memories.get(vm) == (awake or None), f"the memory of {vm} is lost or left behind")
         keys = {key for _name, disk in disks for key in disk.notes if key.startswith((RECORD, DEFINITION))}
         world.require(len(keys) == 2 * len(recorded), f"a record of a snapshot of {vm} is left behind")
         world.require(all(one["complete"] for one in snapshots.get(vm, [])), f"{vm} has an incomplete snapshot")
@@ -337,7 +364,10 @@ def interrupt(operation, kind, is_running, share=1.0, *, is_bound=False):
         for follower in (one for one in followers if random.random() < share):
             world = Here.world = interrupted.copy()
             _process, error = run(follower)
-            world.require(not error or follower is not operation, "repeating it is not enough")
+            world.require(
+                not error or follower is not {rollback_with_memory: rollback}.get(operation, operation),
+                "repeating it is not enough",
+            )
             examine(world)
             tried += 1
     assert OPERATIONS[operation] in (jobs or {None}), "it has no note"
@@ -367,14 +397,17 @@ def test_all_points(operation, state, record_property):
 
 
 @pytest.mark.parametrize("share", [SHARE, pytest.param(1.0, marks=pytest.mark.slow)])
-@pytest.mark.parametrize("operation", [move, rollback, rename, restore])
+@pytest.mark.parametrize("operation", [move, rollback, rollback_with_memory, rename, restore])
 def test_a_vm_of_one_node(operation, share):
     """Its failover is the reboot of its node."""
     for is_running in (True, False):
         assert interrupt(operation, "copies", is_running, share, is_bound=True)[1]
 
 
-@pytest.mark.parametrize("operation", [move, rollback, rename, snapshot, clone, backup, restore, imaging])
+@pytest.mark.parametrize(
+    "operation",
+    [move, rollback, rename, snapshot, clone, backup, restore, imaging, snapshot_with_memory, rollback_with_memory],
+)
 def test_a_failover_while_it_goes_on(operation):
     """The VM's node is lost before each write, and the operation runs on another one."""
     before = new_world("copies", True, operation)
@@ -523,6 +556,43 @@ def test_the_snapshot_of_a_clone_goes_when_nothing_needs_it():
         assert (world.disk("a/kept.disk0").snapshots, world.disk("a/kept.disk0").notes) == ({}, {})
 
 
+@pytest.mark.parametrize("is_bound", [False, True])
+@pytest.mark.parametrize("is_running", [False, True])
+def test_a_guest_goes_on_from_its_memory_once(is_running, is_bound):
+    world = new_world("copies", is_running, rollback_with_memory, is_bound=is_bound)
+    assert (run(rollback)[1], list(world.guests), world.resumed) == ("", ["web1"], 1)
+    run(failover)
+    assert (list(world.guests), world.resumed) == (["web1"], 1)
+    examine(world)
+
+
+def test_other_hardware_gets_only_the_disks_back():
+    def without_memory():
+        Here.world.asked.append(world.good)
+        task("vm_snapshot", snapshots=[{"vm": "web1", "name": "good", "state": "rolled_back", "memory": False}])
+
+    world = new_world("copies", True, rollback_with_memory)
+    registry.write_definitions(MemoryStore(), {"web1": definition_of("copies").replace(">1024<", ">2048<")}, [])
+    process, error = run(rollback)
+    assert ("hardware or networks have changed" in error, process.writes) == (True, [])
+    assert (run(without_memory)[1], list(world.guests), world.resumed) == ("", ["web1"], 0)
+
+
+def test_a_guest_whose_memory_is_damaged_boots_and_the_rollback_says_so():
+    world = new_world("copies", True, rollback_with_memory)
+    world.disk(f"a/web1.{MEMORY}").snapshots["good"] = (1, 999)
+    assert "are rolled back, but it has not got its memory back: Image a/web1.cairn-memory@good" in run(rollback)[1]
+    assert (list(world.guests), world.resumed) == (["web1"], 0)
+    examine(world)
+
+
+def test_the_memory_of_a_paused_guest_is_not_saved():
+    world = new_world("copies", True, snapshot_with_memory)
+    world.guests["web1"].paused = True
+    process, error = run(snapshot_with_memory)
+    assert ("it is paused" in error, process.writes) == (True, [])
+
+
 def test_each_job_and_each_operation_is_tried():
     assert set(OPERATIONS.values()) - {None} == set(work.Job) == settlers.SETTLERS.keys()
     # A new operation goes above, or here with the tests that end it at any moment.
@@ -539,6 +609,7 @@ def test_each_job_and_each_operation_is_tried():
 
 # The operation, what the test must find, and a function with a piece of its source and what replaces that.
 MUTATIONS = [
+    (rollback_with_memory, "memory of other disks", resuming._take, "WAITING: None, ", ""),
     (move, "mixed disks", arrival.is_switching, "return bool(", "return False and bool("),
     (move, "mixed disks", engines.agent.ask_to_stop, "if SWITCHING in", "if False and SWITCHING in"),
     (move, "a note is left", engines.agent.permitted, "newer or xml", "xml"),

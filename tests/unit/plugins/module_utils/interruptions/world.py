@@ -64,6 +64,8 @@ class World:
         self.bound, self.autostart = {}, set()
         # The guest's last acknowledged write, and the older ones to which a person has asked to return.
         self.acknowledged, self.asked = 1, []
+        # The VMs whose memory is in a file of the node, and how often one has gone on from there.
+        self.files, self.resumed = set(), 0
         self.processes, self.history = [], []
         # What happens instead of the end of a process.
         self.instead = None

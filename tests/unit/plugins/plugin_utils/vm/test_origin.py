@@ -93,3 +93,12 @@ def test_an_image_that_was_made_of_a_vm_needs_no_entry_and_gives_a_new_identity(
     )
     assert [one["name"] for one in plan["seeds"] if "cairn-identity" in str(one["user_data"])] == ["web1.seed"]
     assert "source" not in next(one for one in plan["images"] if "gold" in one["name"])
+
+
+def test_the_memory_of_snapshots_is_no_disk_and_goes_with_its_vm(world: Any) -> None:
+    for node in world.facts.values():
+        node["images"] = {f"vms/web1.{name}": 20 << 30 for name in ("disk0", "cairn-memory")}
+    world.hosts["web1"]["vm_reuse_disks"] = True
+    assert "cairn-memory" not in str(world.plan()["records"])
+    world.hosts["web1"] |= {"vm_state": "absent", "vm_delete_disks": True}
+    assert [disk["name"] for disk in world.plan()["disks_absent"]] == ["web1.disk0", "web1.cairn-memory"]

@@ -42,6 +42,7 @@ PARTS = {
     "engines/pools/ceph/trash": "verbs/trash/resource",
     "verbs/snapshot/rollback": "verbs/snapshot/resource",
     "engines/pools/trash": "cluster/volumes/flattening",
+    **dict.fromkeys(("cluster/volumes/memory", "engines/libvirt/saved"), "verbs/snapshot/resource"),
     "verbs/snapshot/still": "verbs/snapshot/take",
     **dict.fromkeys(("engines/libvirt/arrival", "engines/libvirt/release"), "verbs/migrate/transfer"),
     **dict.fromkeys(("engines/libvirt/power", "engines/libvirt/running", "cluster/pacemaker/vm"), "cluster/vms/domain"),
