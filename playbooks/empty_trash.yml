@@ -3,7 +3,7 @@
 - name: Get the state of the nodes
   ansible.builtin.import_playbook: steps/ask.yml
   vars:
-    _verb: with_pools
+    _verb: empty_trash
     need_images: "{{ storage_pools | default(none) is mapping }}"
     need_lock: false # Each VM is claimed instead.
     need_pacemaker: false

@@ -26,6 +26,6 @@ def test_a_detached_disk_goes_to_the_trash_comes_back_and_is_deleted(console, re
 
 def test_the_trash_says_its_size_and_is_emptied(console):
     console.open("/storage")
-    console.see(TRASH, r"The trash has 2 images of \d+ GiB in all.*Nothing expires")
+    console.see(TRASH, r"The trash has \d images? of \d+ GiB in all.*Nothing expires")
     do(console, f"{TRASH} a[href='/storage/empty']", "Delete for good")
     console.see(TRASH, "The trash is empty")

@@ -28,7 +28,7 @@ SHUTDOWN_HELP = f"For a VM that Pacemaker doesn't manage; by default {SHUTDOWN_T
 
 
 def _change(context: Context, state: str, items: list[Object], shutdown_timeout: int = SHUTDOWN_TIMEOUT) -> Answer:
-    wanted = [{"reason": None, "state": state} | one for one in items]
+    wanted = [{"reason": None, "memory": None, "state": state} | one for one in items]
     applied = apply(VmSnapshots, context.options(shutdown_timeout=shutdown_timeout), wanted, check=context.check)
     done, undone = WORDS[state]
     words = [f"{'would be ' if context.check else ''}{done}" if one["changed"] else undone for one in applied.objects]

@@ -17,7 +17,7 @@ from .run import Run
 CHECKS: dict[str, Callable[[Run], Object | None]] = {
     "start": start.start,
     "ask": start.ask,
-    "with_pools": start.with_pools,
+    "empty_trash": start.empty_trash,
     "none": lambda _run: None,
     "remove_node": nodes.remove_node,
     "do_without_node": nodes.do_without_node,

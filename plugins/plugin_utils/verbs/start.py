@@ -196,8 +196,11 @@ def ask(run: Run) -> Object:
     return dict(run.asked)
 
 
-def with_pools(run: Run) -> Object:
-    """Choose the nodes that reach all pools between them: the speaker, and those with pools outside Ceph."""
+def empty_trash(run: Run) -> Object:
+    """Choose the nodes that reach all pools between them. Whoever names a pool or an image means less than it does."""
+    for field in (name for name in ("vm", "pool", "image", "id", "node") if run.get(name)):
+        text = f"Nothing was deleted: this playbook takes no {field}; give vms, or use delete_from_trash.yml."
+        run.refuse("only_a_part", text, field=field)
     own = [name for name in run.asked["answering"] if run.facts(name).get("pools")]
     return {"with_pools": list(dict.fromkeys([*run.asked["speakers"][:1], *own]))}
 

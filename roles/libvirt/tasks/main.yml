@@ -59,12 +59,8 @@
   # In check mode, the unit may not be installed yet.
   failed_when: _libvirt_guests is failed and not ansible_check_mode
 
-- name: Finish interrupted work on VMs by a timer
+- name: Finish interrupted work on VMs, and empty the trash, by timers
   ansible.builtin.import_tasks: settle.yml
-
-- name: Let the trash expire
-  ansible.builtin.include_tasks: trash.yml
-  when: libvirt_trash_expires or '/etc/systemd/system/cairn-trash.timer' in cairn_node.files | default({}, true)
 
 - name: Protect VMs on bridges
   ansible.builtin.include_tasks: protection.yml

@@ -14,3 +14,7 @@
   register: _libvirt_settle_timer
   # In check mode, the unit may not be installed yet.
   failed_when: _libvirt_settle_timer is failed and not ansible_check_mode
+
+- name: Let the trash expire
+  ansible.builtin.include_tasks: trash.yml
+  when: libvirt_trash_expires or '/etc/systemd/system/cairn-trash.timer' in cairn_node.files | default({}, true)

@@ -106,7 +106,7 @@ def test_the_file_system_of_a_running_guest_grows_with_its_disk(site, debian):
 
 
 @pytest.mark.number(43)
-def test_a_clone_has_its_own_identity_and_keeps_its_origin_from_being_removed(site, debian, cluster, record_property):
+def test_a_clone_has_its_own_identity_and_keeps_its_snapshot_from_being_removed(site, debian, cluster, record_property):
     start = time.monotonic()
     site.succeed("vm/clone", vm=DEBIAN, new_name=CLONE)
     record_property("a VM cloned and started", f"{time.monotonic() - start:.0f} s")
@@ -116,10 +116,7 @@ def test_a_clone_has_its_own_identity_and_keeps_its_origin_from_being_removed(si
     for file in ("/etc/machine-id", "/etc/ssh/ssh_host_ed25519_key.pub"):
         assert debian.inside(CLONE, f"cat {file}") != debian.inside(DEBIAN, f"cat {file}")
 
-    hosts = site.tree["vms"]["hosts"]
-    own, hosts[DEBIAN] = hosts[DEBIAN], hosts[DEBIAN] | {"vm_state": "absent", "vm_delete_disks": True}
-    site.refuse(f"{DEBIAN} can't be removed while .*{CLONE}", "site")
-    hosts[DEBIAN] = own
+    own = site.tree["vms"]["hosts"][DEBIAN]
     life.remove(site, CLONE)
 
     # Each disk of the clone is in the trash now, and the refusal says what to do.

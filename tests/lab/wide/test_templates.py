@@ -47,6 +47,7 @@ def test_vms_from_a_template_become_independent_and_leave_nothing(play, site, ma
     assert "parent:" not in machines.run("alpha", "rbd info vms/first.disk0")
     hosts["second"], tiny["second"] = {"ansible_host": "10.90.0.142", "vm_from": "first"}, None
     play("site", "--tags", "vm")
+    del hosts["second"]["vm_from"]
     hosts["first"] |= GONE
     play("site", "--tags", "vm")
     assert "parent:" not in machines.run("alpha", "rbd info vms/second.disk0")

@@ -45,7 +45,7 @@ class IndependentVms(ClaimsFirst, FinderResource):
         """Describe one VM. A flattened disk still has the note of its origin."""
         paths = [path for path in self.vms[name].images if self.storage.can(split(path)[0]).linked_clones]
         refuse_unfinished(self.storage, paths)
-        origins, noted = {}, set[str]()
+        origins, noted = dict[str, str](), set[str]()
         for path in paths:
             with self.storage.volume(path, read_only=True) as volume:
                 origins |= {path: origin} if (origin := volume.origin()) else {}

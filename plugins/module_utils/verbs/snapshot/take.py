@@ -90,8 +90,7 @@ def take(
     """
     check_pools_of(finder, vm)
     check_name(name)
-    storage = finder.storage
-    pass_backup(storage, vm)
+    pass_backup(storage := finder.storage, vm)
     record: Object = {"vm": vm.name, "kind": kind, "by": "", "reason": "", **notes, "disks": list(vm.images)}
     with ExitStack() as stack:
         images = {path: stack.enter_context(storage.volume(path, domain=vm.guest)) for path in vm.images}
@@ -142,7 +141,9 @@ def attempt(stillness: Stillness, images: dict[str, Volume], name: str, record: 
 
 def note_of(vm: str, name: str, paths: Sequence[str], *, memory: bool = False) -> work.Note:
     """Return the note for taking or removing a snapshot. With `memory`, a node may have a file of that."""
-    return work.Note(vm, work.Job.SNAPSHOT, work.Hold.NOTHING, {"volumes": list(paths), "memory": memory}, name)
+    # After a save, nobody may change the disks before the guest is resumed.
+    hold = work.Hold.OPERATIONS if memory else work.Hold.NOTHING
+    return work.Note(vm, work.Job.SNAPSHOT, hold, {"volumes": list(paths), "memory": memory}, name)
 
 
 def settle(finder: VmFinder, note: work.Note) -> None:

@@ -509,6 +509,19 @@ def test_vms(checks, given, wanted):
     expect(checks, given, wanted)
 
 
+@pytest.mark.parametrize(
+    ("check", "given", "field"),
+    [
+        ("make_image", {"vm": "web1"}, "image"),
+        ("make_image", {"vm": "web1", "image": "gold", "web1": {"vm_images": {"gold": {}}}}, "image"),
+        ("empty_trash", {"everything": True, "pool": "fast"}, "pool"),
+        ("empty_trash", {"older_than": 3, "vm": "web1"}, "vm"),
+    ],
+)
+def test_an_answer_that_would_be_misread_is_refused(check, given, field):
+    assert [one["field"] for one in result(f"ask {check}", given)["problems"]] == [field]
+
+
 def test_a_refusal_says_what_to_correct():
     (found,) = result("ask clone", CLONE | ABSENT)["problems"]
     assert (found["about"], found["field"]) == ("web5", "new_name")
