@@ -10,7 +10,7 @@ PARTICIPLES = (
     *("added", "applied", "attached", "backed", "brought", "cancelled", "changed", "cloned", "compared", "copied"),
     *("deleted", "destroyed", "detached", "drained", "exported", "given", "imported", "listed", "looked", "measured"),
     *("moved", "paused", "powered", "rebooted", "removed", "renamed", "replaced", "reset", "restarted", "restored"),
-    *("returned", "rolled", "started", "stopped", "taken", "traced", "woken", "written"),
+    *("returned", "rolled", "started", "stopped", "taken", "traced", "woken", "written", "emptied", "made"),
 )
 # Such a word is a name or a value if it follows what it would name, or stands beside an arrow.
 NOT_AFTER = ("snapshot", "image", "pool", "quota", "to", "from", "→")
