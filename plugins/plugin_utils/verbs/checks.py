@@ -17,6 +17,7 @@ from .run import Run
 CHECKS: dict[str, Callable[[Run], Object | None]] = {
     "start": start.start,
     "ask": start.ask,
+    "empty_trash": start.empty_trash,
     "none": lambda _run: None,
     "remove_node": nodes.remove_node,
     "do_without_node": nodes.do_without_node,
@@ -63,6 +64,7 @@ CHECKS: dict[str, Callable[[Run], Object | None]] = {
     "export": vms.export,
     "rename": vms.rename,
     "clone": vms.clone,
+    "make_image": vms.make_image,
     "restore": vms.restore,
     "restore_as_new": vms.restore_as_new,
     "import": vms.import_vm,

@@ -196,6 +196,15 @@ def ask(run: Run) -> Object:
     return dict(run.asked)
 
 
+def empty_trash(run: Run) -> Object:
+    """Choose the nodes that reach all pools between them. Whoever names a pool or an image means less than it does."""
+    for field in (name for name in ("vm", "pool", "image", "id", "node") if run.get(name)):
+        text = f"Nothing was deleted: this playbook takes no {field}; give vms, or use delete_from_trash.yml."
+        run.refuse("only_a_part", text, field=field)
+    own = [name for name in run.asked["answering"] if run.facts(name).get("pools")]
+    return {"with_pools": list(dict.fromkeys([*run.asked["speakers"][:1], *own]))}
+
+
 def _refuse_without_speaker(run: Run, *, pacemaker: bool) -> None:
     if pacemaker and not run.flag("ha_enabled", default=True):
         run.refuse(

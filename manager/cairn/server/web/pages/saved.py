@@ -109,9 +109,11 @@ def _row(view: View, name: str, one: Snapshot | Backup) -> dict[str, Any]:
         source, title = f"{name}@{one.name}", one.name
         ways = {
             "Roll back": view.way("rollback", name, one.name),
+            "Make an image": view.way("make_image", name, one.name) if view.whole else "",
             "Remove": view.way("remove_snapshot", name, one.name),
         }
         made = f"by {one.by}" if one.by else one.kind if one.kind not in NAMED else ""
-        about = ", ".join(part for part in (one.reason, made, "" if one.clean else "as after a power cut") if part)
+        state = "with memory" if one.memory else "" if one.clean else "as after a power cut"
+        about = ", ".join(part for part in (one.reason, made, state) if part)
     copy = f"/new?{urlencode({'source': source})}" if view.creates else ""
     return {"at": one.at, "title": title, "about": about, "copy_from": copy, "ways": ways}
