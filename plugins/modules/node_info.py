@@ -110,7 +110,7 @@ options:
     default: false
     version_added: 2.0.0
   only_vms:
-    description: Whether to return only the domains and what O(images) adds. That is quick, and takes no lock.
+    description: Whether to return only the domains, C(protected) and what O(images) adds. It takes no lock.
     type: bool
     default: false
     version_added: 1.2.0

@@ -45,26 +45,15 @@ addresses:
   sample: {web1: [10.1.0.2], web2: [10.1.0.3]}
 """
 
-from contextlib import closing
+from ..module_utils.base.module import acting, run
+from ..module_utils.engines.ovn.network import establish
 
-from ..module_utils.base.calls import failure
-from ..module_utils.base.module import SilentModule
-from ..module_utils.base.resource import ResourceError, converge
-from ..module_utils.engines.ovn.network import IsolatedNetworks
+ENTRY = acting(establish, {"plan": {"type": "dict"}})
 
 
 def main() -> None:
     """Entry point."""
-    module = SilentModule(argument_spec={"plan": {"type": "dict"}}, supports_check_mode=True)
-    networks = IsolatedNetworks(module.params)
-    try:
-        with closing(networks):
-            outcome = converge(networks, [], module.check_mode)
-    except ResourceError as error:
-        module.fail_json(**failure(error))
-    for vm, addresses in networks.moved.items():
-        module.warn(f"{vm} gets {addresses}. Restart it, or it may have no network for up to an hour.")
-    module.exit_json(changed=outcome["changed"], diff=outcome["diff"], addresses=networks.addresses_by_vm())
+    run(ENTRY)
 
 
 if __name__ == "__main__":

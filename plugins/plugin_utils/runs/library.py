@@ -35,7 +35,7 @@ STEPS = frozenset(path.stem for path in Path(steps.__file__).parent.glob("[a-z]*
 ALWAYS_SENT = frozenset(
     (
         *("awake_node", "benchmark_probe", "ceph_ansible_disks", "ceph_host", "ceph_purge", "ceph_release"),
-        *("debian_release", "installation", "mirrored_vm", "node_library", "rbd_import", "secure_boot_certificates"),
+        *("debian_release", "installation", "mirrored_vm", "node_library", "rbd_import"),
         *("selftest", "selftest_probe", "support_info", "tiny_guest", "vm_logins", "vsphere_import", "xapi_vm"),
     )
 )
@@ -46,7 +46,7 @@ MISSING = 97
 # With these keys, a node would give orders to Ansible.
 RESERVED = ("_ansible_", "ansible_facts", "add_host", "add_group")
 # The steps whose objects somebody needs. Those of the others would take long to return for a thousand VMs.
-RETURNED = {"vm": "vms", "domain": "domains", "restored_vm": "vms", "vm_backup": "backups"}
+RETURNED = {"vm": "vms", "domain": "domains", "restored_vm": "vms", "vm_backup": "backups", "ovn_network": "addresses"}
 # It reads all input first: if ssh can't get rid of that, Ansible calls the node unreachable.
 PROGRAM = f"""
 import json, sys

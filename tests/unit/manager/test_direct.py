@@ -51,6 +51,9 @@ RULED = {
     "nodes": {"network_security_groups": {"web": {"allow": ["tcp/80"]}}},
     "vms": {"vm_nics": [{"network": "lan", "groups": ["web"]}]},
 }
+OVERLAY = {"network_overlays": {"back": {"vni": 7}}}
+# A playbook that runs until the test lets it end.
+HELD = "import os, time\nwhile os.path.exists('{}/hold'): time.sleep(0.02)"
 SECURE = {"vms": {"vm_firmware": "uefi", "vm_secure_boot": True, "vm_secure_boot_update": True}}
 
 
@@ -66,7 +69,7 @@ class Site:
         images = dict.fromkeys(["vms/base.debian-13.0123abcd", *DISKS], 1 << 30)
         world.facts["node1"] |= {"images": images, "domains": [domain(vm, transient=True) for vm in ("web1", "db1")]}
         for facts in world.facts.values():
-            facts |= {key: facts.get(key) for key in NOTHING}
+            facts.update({key: facts.get(key) for key in NOTHING} | variables.get("facts", {}))
             facts["interfaces"] += [facts["interfaces"][0] | {"name": "lan", "kind": "bridge", "addresses": []}]
         hosts = {
             group: {"hosts": {name: world.hosts[name] for name in names}, "vars": getattr(world, group)}
@@ -75,7 +78,8 @@ class Site:
         self.folder, inventory = folder, bring({"hosts": yaml.safe_dump(hosts)})
         self.answers = {world.hosts[name]["ansible_host"]: {"node": facts} for name, facts in world.facts.items()}
         self.answers["Images"] = {"images": []}
-        self.answers["perform"] = {"changed": True, "diff": [MORE]}
+        self.answers["perform"] = {"changed": True, "diff": [MORE], "objects": {"ovn_network": {}}}
+        self.answers["establish"] = {"changed": False}
         (folder / "busy").mkdir()
         self.write()
         inventory.settings.connection = folder / "connection.yml"
@@ -222,7 +226,8 @@ def test_no_vm_starts_before_the_rules_of_its_network(tmp_path, bring):
     site.answers["perform"]["diff"] = [{"after": {"web1": {"power": "running"}}, "module": "vm"}]
     change = site.predict(vm_memory="4GiB")
     assert site.runs.get(change.run).direct
-    assert (reaches_playbook(site.apply(change)), site.steps()) == (True, {})
+    assert site.apply(change).state == RunState.DONE
+    assert [name for name, _node, check, _params in site.asked() if not check] == [*["establish"] * 3, "perform"]
 
 
 def test_one_run_updates_what_follows_from_many_changes(tmp_path, bring):
@@ -294,13 +299,24 @@ def test_an_undone_removal_gets_its_disks_back_or_nothing(tmp_path, bring):
 
 
 def test_a_vm_of_a_drained_node_starts_after_the_rolling_run(tmp_path, bring):
+    (tmp_path / "stub/cairn/server/play.py").write_text(HELD.format(tmp_path))
+    (tmp_path / "hold").touch()
     site = Site(tmp_path, bring)
     site.runs.resting = lambda: ["node2"]
-    for node, waits in (("node2", True), ("node3", False)):
+    rolling, runs = site.runs.start("rolling_reboot", {}, OPS1), []
+    for node in ("node2", "node3"):
         new = Edit(host=f"on-{node}", new=True, group="vms", settings={"vm_node": node, "vm_image": ""})
         change = site.changes.propose([new], OPS1)
         assert site.wait(change.run).direct
-        assert (reaches_playbook(site.apply(change)), "domain" not in site.steps()) == (waits, waits)
+        runs.append(site.changes.apply(change.id, OPS1))
+    assert site.wait(runs[1].id).state == RunState.DONE
+    assert site.wait(runs[0].id, lambda run: run.waits).state == RunState.QUEUED
+    assert [one["name"] for one in site.steps()["domain"]["domains"]] == ["on-node3"]
+    (tmp_path / "hold").unlink()
+    site.wait(rolling.id)
+    run = site.wait(runs[0].id)
+    assert (run.state, run.direct) == (RunState.DONE, True)
+    assert [one["name"] for one in site.steps()["domain"]["domains"]] == ["on-node2"]
 
 
 @pytest.mark.parametrize("variables", [RULED, SECURE], ids=["groups", "secure boot"])
@@ -314,7 +330,7 @@ def test_what_no_rule_or_certificate_depends_on_is_a_call(tmp_path, bring, varia
     assert site.runs.get(change.run).direct
     assert site.apply(change).state == RunState.DONE
     assert site.steps()["vm"]["vms"][0]["priority"] == 2
-    assert reaches_playbook(site.runs.get(site.predict(vm_nics=[{"network": "lan"}] * 2).run))
+    assert "establish" not in [call[0] for call in site.asked()]
 
 
 @pytest.mark.parametrize(("holder", "state"), [("192.0.2.12", RunState.DONE), ("192.0.2.19", RunState.FAILED)])
@@ -328,12 +344,10 @@ def test_the_node_that_has_a_local_disk_deletes_it(tmp_path, bring, holder, stat
 
 
 def test_a_restore_runs_beside_a_change_of_networks_which_spares_all_vms(tmp_path, bring):
-    (tmp_path / "stub/cairn/server/play.py").write_text(
-        f"import os, time\nwhile os.path.exists('{tmp_path}/hold'): time.sleep(0.02)"
-    )
+    (tmp_path / "stub/cairn/server/play.py").write_text(HELD.format(tmp_path))
     (tmp_path / "hold").touch()
     site = Site(tmp_path, bring)
-    change = site.changes.propose([Edit(host="nodes", whole_group=True, settings=RULED["nodes"])], OPS1)
+    change = site.changes.propose([Edit(host="nodes", whole_group=True, settings=OVERLAY)], OPS1)
     runs = [site.changes.apply(change.id, OPS1), site.runs.start("restore", {"vm": "web1"}, OPS1)]
     network, restore = ((tmp_path / "home/runs" / run.id / "env/extravars").read_text() for run in runs)
     (tmp_path / "hold").unlink()

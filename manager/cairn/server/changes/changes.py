@@ -22,7 +22,7 @@ from cairn.server.changes.commits import Commits
 from cairn.server.changes.drafts import Drafts
 from cairn.server.changes.effects import recorded
 from cairn.server.changes.leftovers import Leftovers
-from cairn.server.changes.reach import asked_in, reach_in
+from cairn.server.changes.reach import asked_in, reach_in, spares_links
 from cairn.server.changes.withdrawals import Withdrawals
 from cairn.server.inventory.declared import first_cd
 from cairn.server.inventory.findings import Quoted
@@ -137,10 +137,14 @@ class Changes:
         if verb in ("site", "rename"):
             about["reach"] = reach_in(self.inventory, record)
         variables = sorted({name for edit in record.edits for name in edit.settings})
-        if record.of_vms or verb == "rename" or (variables == ["vm_images"] and not record.pushed):
+        leftovers = progress.carried(record.carried, playbook=False) != record.carried
+        if spares_links(record, declared(record.base), declared(about["commit"])):
+            leftovers = leftovers or bool(record.finishes)
+            about["edited"] = Edited(record.base, variables, following=about["reach"].vms, leftovers=leftovers)
+        elif record.of_vms or verb == "rename" or (variables == ["vm_images"] and not record.pushed):
             images = (image.partition("/") for image in record.restores)
             restored = [{"pool": pool, "name": name, "id": ""} for pool, _slash, name in images]
-            about["edited"] = Edited(record.base, variables, restored)
+            about["edited"] = Edited(record.base, variables, restored, leftovers=leftovers)
         return verb, answers, about
 
     def _check(self, record: Record, user: User) -> Record:

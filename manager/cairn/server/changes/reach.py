@@ -9,7 +9,7 @@ from cairn.models import NetworkKind
 from cairn.server.changes.progress import how
 from cairn.server.inventory.declared import Declared
 from cairn.server.inventory.history import Record, hosts_of
-from cairn.server.inventory.networks.kinds import VARIABLES
+from cairn.server.inventory.networks.kinds import ABSENT, VARIABLES
 from cairn.server.inventory.networks.parts import Difference, differences, vms_of
 from cairn.server.runs.foreseen import POWERING
 from cairn.server.runs.shortcut import Reach, is_ruled, nics_of
@@ -22,6 +22,13 @@ def is_of_networks(record: Record) -> bool:
     """Whether a change only concerns networks and security groups."""
     own = (edit.settings and edit.settings.keys() <= VARIABLES and not edit.new for edit in record.edits)
     return bool(record.edits) and not record.pushed and all(own)
+
+
+def spares_links(record: Record, before: Declared, after: Declared) -> bool:
+    """Whether a change only concerns isolated networks and security groups, but no link of a node."""
+    found = differences(before, after) if is_of_networks(record) else []
+    keeps = all(node.get(ABSENT) == before.nodes.get(name, {}).get(ABSENT) for name, node in after.nodes.items())
+    return bool(found) and keeps and not any(one.kind.link for one in found)
 
 
 def reach_of(record: Record, before: Declared, after: Declared) -> Reach:

@@ -49,6 +49,7 @@ class Active:
     variables: dict[str, Any] = field(default_factory=dict)
     tags: Sequence[str] = ()
     calls: bool = False  # it calls the nodes itself, instead of running its playbook
+    alone: bool = False  # but it takes its turn among the runs that change nodes
     edits_vms: bool = False
     scope: Scope | None = None
     reach: Reach | None = None  # of its change
@@ -75,6 +76,11 @@ class Active:
         """Whether a restore need not wait for it."""
         return self.changes and (self.run.upkeep or bool(self.reach and self.reach.aside))
 
+    @property
+    def writes_rules(self) -> bool:
+        """Whether it may write the ports and rules of all VMs. With an older inventory, it would remove newer ones."""
+        return bool(self.scope and self.scope.writes_rules) if self.calls else self.changes and not self.run.upkeep
+
     def consider(self, inventory: Inventory, edited: Edited | None) -> None:
         """Find out whether the run can do without its playbook."""
         if edited and self.run.verb != "power":
@@ -91,10 +97,18 @@ class Active:
         for file in (self.folder.path / "progress.json", self.folder.deferred):
             file.unlink(missing_ok=True)
 
+    def postpone(self) -> None:
+        """Queue a task again, behind the runs that change nodes. VMs with rules then get those in any case."""
+        self.defer()
+        self.folder.later.unlink()
+        self.calls = self.alone = True
+        if self.scope and self.scope.ruled:
+            self.scope.self_contained = False
+
     def is_queued(self) -> bool:
         """Whether it has yet to begin, or to begin again. The server before may have known more about it."""
         if self.calls and not self.adopted and self.folder.deferred.exists():
-            self.defer()
+            (self.postpone if self.folder.later.exists() else self.defer)()
         elif self.yields and self.folder.run().state == RunState.CANCELED:
             self.yields = False
             self.folder.stop.unlink()
@@ -118,7 +132,9 @@ class Active:
         makes |= {f"/listed/{vm}" for vm in self.listed}
         needs |= {f"/listed/{vm}" for vm in run.about if run.verb == "backup"}
         state = {"running": not self.is_queued(), "aside": self.aside, "urgent": self.urgent, "ruled": self.ruled}
-        return Turn(title_now(run), self.changes, operation, frozenset(run.about), makes, needs, **state)
+        vms = frozenset(self.scope.vms if self.scope and self.scope.networks else run.about)
+        cluster = self.changes or self.alone
+        return Turn(title_now(run), cluster, operation, vms, makes, needs, rules=self.writes_rules, **state)
 
     def shares(self, other: Active) -> bool:
         """Whether two runs name the same VM or node."""
@@ -131,6 +147,8 @@ class Active:
         if other.aside and other.folder.touched.exists():  # It has stepped aside, and its work must not be undone.
             return False
         if self.scope and self.calls:
+            if self.writes_rules and other.writes_rules:
+                return True
             return self.shares(other) or bool(other.reach and other.reach.has(self.scope.vms))
         return self.changes
 
@@ -178,6 +196,7 @@ class Active:
             shutdown_timeout=max((int(one) for one in given if one.isdecimal()), default=SHUTDOWN_TIMEOUT),
             local_pools=sorted({name for name, pool in pools if pool.get("kind") == "local"}),
             scope=self.scope,
+            alone=self.alone,
             foreseen=self.foreseen,
         )
         if self.scope:
@@ -189,5 +208,5 @@ class Active:
 
 def needed(inventory: Inventory, commit: str, scope: Scope) -> Excerpt | list[str]:
     """Return what the plan of a change needs of a commit."""
-    excerpt = inventory.excerpt(commit, [*scope.vms, *scope.related]) if scope.vms else None
+    excerpt = inventory.excerpt(commit, [*scope.vms, *scope.related]) if scope.vms and not scope.writes_rules else None
     return excerpt or sources(inventory.settings, inventory.tree(commit))

@@ -1,4 +1,4 @@
-"""A change of VMs or images as a task: the plan of just those, and the steps of the role vm."""
+"""A change of VMs, their networks or images as a task: the plan of just those, and the steps of the role vm."""
 
 from __future__ import annotations
 
@@ -11,29 +11,34 @@ from ansible_collections.cairn.hci.plugins.filter.vms import complete_seeds, rem
 from ansible_collections.cairn.hci.plugins.module_utils.base.resource import Object
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.conflicts import Operation
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.plan_types import Plan
+from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import Problems
 from ansible_collections.cairn.hci.plugins.plugin_utils.guest_networks import pool_addresses
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm import steps
-from ansible_collections.cairn.hci.plugins.plugin_utils.vm.disks import known_images
 
 from cairn.server.inventory.outline import Excerpt
 from cairn.server.inventory.worker import Loader, with_vault
+from cairn.server.runs import devices, rules
 from cairn.server.runs.differences import STEPS, VMS, differences
 from cairn.server.runs.facts import QUICK_SECONDS, Facts
 from cairn.server.runs.foreseen import unforeseen
 from cairn.server.runs.planning import Planner, Unreadable
 from cairn.server.runs.shortcut import NOT_RESTORED, RESTORING, Scope, Shortcut
-from cairn.server.runs.task import Failed, Task, Uncertain, checked
+from cairn.server.runs.task import Failed, Later, Task, Uncertain, checked
 
 MODULES = (
     *("cloud_init_seed", "domain", "node_image", "node_info", "rbd_image", "rbd_image_info", "rbd_trash"),
     *("vm", "vm_clone", "vm_disk", "vm_identity", "vm_record", "vm_rename", "vm_steps"),
+    *("pci_device", "secure_boot_certificates"),
 )
+# In their order.
 TITLES = {
     steps.DISKS: "Prepare the disks and seeds",
     steps.LOCAL_DISKS: "Prepare the local disks",
     steps.SEEDS: "Prepare the seeds",
+    devices.CERTIFICATES: "Add the certificates for Secure Boot",
     steps.CLUSTER: "Change the VMs",
+    devices.PCI: "Reserve PCI devices for VMs",
     steps.NODE: "Change the VMs of a node",
     steps.REMOVE: "Remove the disks and seeds",
     steps.LOCAL_REMOVE: "Remove the local disks",
@@ -47,6 +52,14 @@ SELF_CONTAINED_FIELDS = {
 UPLOADS = "/var/tmp/cairn-tasks"
 # The playbooks that may give out addresses from pools.
 CREATING = ("site", "clone", "restore", "import", "promote")
+
+
+class Mistaken(Uncertain):
+    """An inventory has mistakes, with which preflight would refuse any playbook."""
+
+    def __init__(self, problems: Problems) -> None:
+        super().__init__("the inventory has mistakes")
+        self.problems = problems
 
 
 class Change:
@@ -68,8 +81,10 @@ class Change:
         except Unreadable:
             raise Uncertain("the inventory can't be read") from None
         self.planners.callback(found.close)
-        if found.problems or found.inventory.nodes.keys() != set(self.order.nodes):
-            raise Uncertain("the inventory has mistakes")
+        if found.problems:
+            raise Mistaken(found.problems)
+        if found.inventory.nodes.keys() != set(self.order.nodes):
+            raise Uncertain("the inventory has other nodes")
         if found.inventory.cluster("mirror_sites"):
             raise Uncertain("there is a second cluster")
         return found
@@ -79,7 +94,10 @@ class Change:
         self.task.begin("Validate the inventory and plan the changes")
         refused = None
         for whole in self.facts.ways():
-            planner = self.planner(self.order.sources)
+            try:
+                planner = self.planner(self.order.sources)
+            except Mistaken as error:
+                raise self.task.refuse("\n".join(error.problems.sentences()), error.problems.records()) from None
             if (answers := self.facts.answers(planner.inventory, whole=whole)) is None:
                 continue
             if (plan := planner.plan(copy.deepcopy(answers))) and not self.lacks_network(planner, plan):
@@ -92,7 +110,7 @@ class Change:
         if refused and self.order.check and self.planner(self.order.before).plan(refused[1]):
             raise self.task.refuse("\n".join(refused[0].sentences()), refused[0].records())
         codes = sorted({one["code"] for one in refused[0].records()}) if refused else ["no answers, or no network"]
-        raise Uncertain(f"there is no plan ({', '.join(codes)})")
+        raise Later(f"there is no plan ({', '.join(codes)})")
 
     def lacks_network(self, planner: Planner, plan: Plan) -> bool:
         """Whether a VM needs a bridge or a pool that another run has yet to create."""
@@ -102,45 +120,49 @@ class Change:
         links = {link["name"] for one in facts for link in one["interfaces"]}
         pools = {pool for one in facts for pool in one.get("pool_room") or ()}
         pools |= {pool for one in facts for pool in one.get("pools") or ()} if pools or not plan["ceph"] else set()
-        bridges = {nic["bridge"] for one in own for nic in one.get("nics", ())}
+        bridges = {nic["bridge"] for one in own for nic in one.get("nics", ()) if not nic.get("port")}
         wanted = {disk["pool"] for one in own for disk in one.get("disks", ())}
         return not self.order.check and (not bridges <= links or bool(pools and wanted - pools))
 
-    def why_playbook(self, planner: Planner, whole: Plan, plan: Plan) -> str:
-        """Return which work only the role can do, if any."""
-        inventory, vms, contained = planner.inventory, self.scope.vms, self.scope.self_contained
-        facts = [node.facts or {} for node in inventory.nodes.values()]
-        secure = whole["secure_boot"]["images"] if whole["secure_boot"] else []
-        uefi = {f"{one['pool']}/{one['name']}" for one in secure}
-        own_uefi = {path for path in uefi if steps.owner(path.partition("/")[2], vms)}
-        pooled = not contained and any(seed.get("addresses") for seed in plan["seeds"])
-        holders = [one["locked_by"]["playbook"] for one in facts if one.get("locked_by") and not self.order.upkeep]
-        resting = [one for node in self.order.resting for one in plan["domains"].get(node, ())]
-        reasons = {
+    def check_obstacles(self, planner: Planner, whole: Plan, plan: Plan) -> None:
+        """Raise Uncertain for work that only the roles can do, and Later for what another run may be about to mend."""
+        inventory, vms, order = planner.inventory, self.scope.vms, self.order
+        facts, ruled = [node.facts or {} for node in inventory.nodes.values()], self.scope.writes_rules
+        pooled = not self.scope.self_contained and any(seed.get("addresses") for seed in plan["seeds"])
+        holders = [one["locked_by"]["playbook"] for one in facts if one.get("locked_by") and not order.upkeep]
+        resting = [one for node in order.resting for one in plan["domains"].get(node, ())]
+        reserving = devices.reserving(inventory, self.scope)
+        needed = {*reserving, *devices.certifying(plan, vms), *(plan["nodes"] if ruled else ())}
+        needed |= {node for vm, node in whole["holders"].items() if vm in vms}
+        needed |= {node for node, own in plan["domains"].items() if own}
+        for_roles = {
             "a node is being installed or adopted": whole["in_memory"]
             or any(map(whole["adoption"].get, ("nodes", "checkout"))),
             "a storage VM changes": not set(vms).isdisjoint(inventory.storage_vms),
             "disks come from a backup": plan["restores"],
-            "Secure Boot needs certificates": own_uefi
-            and not (contained and own_uefi <= known_images(inventory).keys()),
-            "the rules of a network change": self.scope.ruled and not contained,
-            "PCI devices are reserved": not contained and any(map(inventory.vm_devices.get, vms)),
+            "OVN is installed, removed or linked to a bridge": ruled
+            and not rules.is_prepared(whole, facts, links=self.scope.networks),
+            "FRR announces the networks": self.scope.networks and whole["ovn"] and inventory.cluster("network_bgp"),
+            "the firewall gets a trusted interface": whole["firewall"]["new_macs"]
+            and not set(vms).isdisjoint(inventory.cluster("network_trusted_vms") or ()),
+            "a node needs its IOMMU": any(whole["nodes"][node]["kernel"]["reboot"] for node in reserving),
             "addresses are unknown": whole["leases"] and whole["leases"]["waiting"],
-            "another run gives out addresses": pooled
-            and not self.order.check
-            and any(word in one for one in holders for word in CREATING),
             "one of the disks is lost, or its pool is silent": not set(vms).isdisjoint(whole["out_of_reach"]),
-            "a node with one of the disks is away": any(
-                vm in vms and node not in self.order.logins for vm, node in whole["holders"].items()
-            ),
-            # The playbook waits for a rolling run, which a VM on its drained node would stop.
-            "a VM would start on a drained node": not self.order.check
-            and not {"running", "paused"}.isdisjoint(one.get("power") for one in resting),
-            "a node with one of the VMs is away": any(
-                own and node not in self.order.logins for node, own in plan["domains"].items()
-            ),
         }
-        return next((reason for reason, holds in reasons.items() if holds), "")
+        for_now = {
+            "a node is away": needed - order.logins.keys(),
+            "another run gives out addresses": pooled
+            and not order.check
+            and any(word in one for one in holders for word in CREATING),
+            "another run may write the rules": ruled and holders and not order.check,
+            # A VM on the drained node of a rolling run would stop that.
+            "a VM would start on a drained node": not order.check
+            and (holders or not order.alone)
+            and not {"running", "paused"}.isdisjoint(one.get("power") for one in resting),
+        }
+        for kind, reasons in ((Uncertain, for_roles), (Later, for_now)):
+            if reason := next((reason for reason, holds in reasons.items() if holds), ""):
+                raise kind(reason)
 
     def narrowed(self, planner: Planner, whole: Plan) -> Plan:
         """Return the plan of the change alone. A VM that doesn't exist yet gets its power in any case."""
@@ -194,8 +216,8 @@ class Change:
         # No VM may start or get an interface before the rules of its network are there.
         of_vms = (after for diff in diffs if diff["module"] in VMS for after in diff["after"].values())
         fields = {field.partition(".")[0] for after in of_vms for field in after}
-        if self.scope.ruled and not fields <= SELF_CONTAINED_FIELDS:
-            raise Uncertain("a VM with rules would start, or change in more than its own settings")
+        if self.scope.ruled and not self.scope.writes_rules and not fields <= SELF_CONTAINED_FIELDS:
+            raise Later("a VM with rules would start, or change in more than its own settings")
 
     def upload(self, plan: Plan, node: str) -> list[str]:
         """Copy the files of images to a node, under names that no other task uses. Return these."""
@@ -215,10 +237,12 @@ class Change:
         timeout = planner.inventory.nodes[speaker].get("ceph_timeout")
         made = steps.Steps(plan, timeout, check, partial(complete_seeds, hostvars=planner.hostvars))
         found: list[tuple[str, str, list[Object]]] = []
-        for stage in steps.STAGES:
-            for node in plan["domains"] if stage in steps.ON_EACH_NODE else [speaker]:
+        more = devices.steps_of(planner.inventory, plan, self.scope, timeout)
+        for stage in TITLES:
+            nodes = more.get(stage, plan["domains"] if stage in steps.ON_EACH_NODE else [speaker])
+            for node in nodes:
                 # A node that is away would only get images, for which the next playbook is soon enough.
-                if node in self.order.logins and (own := made.of(stage, node)):
+                if node in self.order.logins and (own := more[stage][node] if stage in more else made.of(stage, node)):
                     joins = bool(found) and found[-1][1] == node
                     found.append(
                         (TITLES[steps.CLUSTER if joins else stage], node, (found.pop()[2] if joins else []) + own)
@@ -285,14 +309,18 @@ class Change:
     def make(self, planner: Planner, whole: Plan) -> None:
         """Make the calls of a plan."""
         plan = self.narrowed(planner, whole)
-        if reason := self.why_playbook(planner, whole, plan):
-            raise Uncertain(reason)
+        self.check_obstacles(planner, whole, plan)
+        devices.check_certificates(self.task, plan, self.scope)
         pool_addresses.remember(whole["leases"]["vms"] if whole["leases"] else {})
         absent = {vm for vm in self.scope.vms if vm in whole["vms"] and whole["vms"][vm]["state"] == "absent"}
         only = {vm: Operation.REMOVE if vm in absent else Operation.CHANGE for vm in self.scope.vms}
         speaker = self.refuse_origins(plan, self.speakers(plan))
         if not self.order.check and (self.scope.ruled or self.order.foreseen is not None):
             self.rehearse(self.calls(planner, plan, speaker, check=True), only)
+        # No VM runs without its rules: they come before it, and go after it.
+        only_removes = bool(absent) and len(absent) == len(only)
+        if self.scope.writes_rules and not only_removes:
+            rules.establish(self.task, whole, speaker)
         copies = self.upload(plan, speaker)
         try:
             for title, node, own in self.calls(planner, plan, speaker, check=self.order.check):
@@ -300,5 +328,7 @@ class Change:
         finally:
             if copies:
                 self.task.nodes.remove(speaker, copies)
+        if self.scope.writes_rules and only_removes:
+            rules.establish(self.task, whole, speaker)
         for text in planner.problems.warnings() if self.order.check else ():
             self.task.tell("verbose", f"[WARNING]: {text}")

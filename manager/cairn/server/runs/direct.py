@@ -18,13 +18,13 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.internals.tasks import u
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
 from cairn.private import write_private
-from cairn.server.runs import change, verbs
+from cairn.server.runs import change, rules, verbs
 from cairn.server.runs.folder import Folder
 from cairn.server.runs.shortcut import Shortcut
-from cairn.server.runs.task import Failed, Task, Uncertain
+from cairn.server.runs.task import Failed, Later, Task, Uncertain
 
 # All that is slow to load is loaded before a task needs it.
-ENTRIES = [library.entry_of(name) for name in (*change.MODULES, *verbs.MODULES)]
+ENTRIES = [library.entry_of(name) for name in (*change.MODULES, *rules.MODULES, *verbs.MODULES)]
 
 
 def work(task: Task) -> int:
@@ -53,6 +53,8 @@ def main(order: Shortcut) -> None:
         status = work(task)
     except Uncertain as error:
         reason = str(error)
+        if isinstance(error, Later) and not (order.check or order.alone or task.recorder.changed):
+            task.recorder.folder.later.touch()
     except Exception:
         traceback.print_exc()  # Its message may quote a secret, so only the journal gets it.
         reason = "an unexpected error"
@@ -60,7 +62,8 @@ def main(order: Shortcut) -> None:
     if reason and not task.recorder.folder.stop.exists():
         if task.recorder.calling:
             task.recorder.folder.touched.touch()
-        print(f"Run {order.folder.name} needs its playbook: {reason}.", file=sys.stderr)
+        needs = "to wait for other runs" if task.recorder.folder.later.exists() else "its playbook"
+        print(f"Run {order.folder.name} needs {needs}: {reason}.", file=sys.stderr)
         write_private(task.recorder.folder.deferred, reason)
     else:
         task.recorder.progress.direct, task.recorder.progress.waits = True, ""

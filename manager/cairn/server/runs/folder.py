@@ -53,6 +53,7 @@ class Folder:
         self.stop = path / "stop"
         self.touched = path / "touched"  # it has changed something, or may have
         self.deferred = path / "deferred"  # why the task needs a playbook after all
+        self.later = path / "later"  # or only its turn among the runs that change nodes
         self.page = path / "page.html"
         self.variables = path / "env/extravars"  # ansible-runner passes it to ansible-playbook
 

@@ -73,7 +73,7 @@ class About(TypedDict, total=False):
     about: list[str]  # the VMs and nodes that it concerns; by default, those that the answers name
     tags: list[str]  # only these parts of the playbook
     upkeep: bool  # it changes neither nodes nor VMs
-    edited: Edited  # it only concerns VMs, whose steps may need no playbook
+    edited: Edited  # it only concerns VMs or their networks, whose steps may need no playbook
     foreseen: Foreseen  # it is refused if it would do more than this
     reach: Reach  # what its playbook may do to VMs; by default, all that the inventory says
 
@@ -268,8 +268,8 @@ class Runs(Background):
         """Return what a run would do of other changes, although its prediction hasn't said so."""
         if active.foreseen is None:
             return []
-        seen = {one.text for one in active.foreseen.effects}
-        return [one for one in self.carried(active.run.change, not active.calls) if one.text not in seen]
+        seen, wide = {one.text for one in active.foreseen.effects}, active.writes_rules or not active.calls
+        return [one for one in self.carried(active.run.change, wide) if one.text not in seen]
 
     def _play(self, active: Active) -> None:
         """Start the playbook of a run, unless it has just turned out to need one."""
@@ -302,7 +302,7 @@ class Runs(Background):
         shortcut = active.shortcut(self.inventory, self.login, silent=self.silent(), resting=self.resting())
         shortcut.as_of, shortcut.changed_at = as_of, self._changed_at
         shortcut.upkeep = any(one.run.upkeep and not one.is_queued() for one in self._active.values())
-        if active.scope and active.scope.vms and not active.run.check:
+        if active.scope and (active.scope.vms or active.scope.networks) and not active.run.check:
             self._upkeep.add(active.scope.new)
         active.folder.begin()
         try:
@@ -378,7 +378,7 @@ class Runs(Background):
             self._changed_at = time.time()
         if run.upkeep and not run.change:
             self._upkeep.end(done=run.state == RunState.DONE)
-        elif active.calls and active.scope and active.scope.vms and not run.check:
+        elif active.calls and active.scope and (active.scope.vms or active.scope.networks) and not run.check:
             self._upkeep.add(())
         self._settle(run)
         if not run.check:

@@ -38,12 +38,16 @@ PAIRS = "/pairs"
 
 
 class Edited(NamedTuple):
-    """What a change of VMs was made from, and which variables it sets."""
+    """What a change of VMs or of their networks was made from, and which variables it sets."""
 
     base: str
     variables: list[str]
     # The images that come back from the trash first, each with `pool`, `name` and `id`.
     restored: Sequence[dict[str, str]] = ()
+    # Only for a change of isolated networks or security groups: the VMs whose own settings follow from it.
+    following: Sequence[str] | None = None
+    # The inventory has networks or rules of other changes, which have failed or were pushed.
+    leftovers: bool = False
 
 
 class Reach(NamedTuple):
@@ -75,6 +79,12 @@ class Scope(BaseModel):
     self_contained: bool  # it only sets such variables, of VMs that the inventory had
     ruled: bool  # one of the VMs is in an isolated network or has security groups, now or until now
     restored: list[dict[str, str]]
+    networks: bool = False  # it changes isolated networks or security groups themselves
+
+    @property
+    def writes_rules(self) -> bool:
+        """Whether it writes the ports and rules of all VMs, for which it needs the whole inventory."""
+        return self.ruled and not self.self_contained
 
 
 class Shortcut(BaseModel):
@@ -100,6 +110,7 @@ class Shortcut(BaseModel):
     foreseen: Foreseen | None = None
     facts: Path = Path()  # where the nodes' last answers are kept
     changed_at: float = 0  # when a playbook has last changed nodes
+    alone: bool = False  # it has waited for the runs that change nodes
     upkeep: bool = False  # whether the cluster's lock is that of a run that changes no VM
 
 
@@ -153,25 +164,30 @@ def related(declared: Declared, vms: Collection[str]) -> list[str]:
 
 
 def scope_of(about: Sequence[str], edited: Edited, before: Declared, after: Declared) -> Scope | None:
-    """Return what a change is about; None if it is more than some VMs, or than images."""
+    """Return what a change is about; None if it is more than some VMs, images, or the guests' networks."""
+    networks, about = edited.following is not None, about if edited.following is None else edited.following
     vms = [name for name in about if name in before.vms or name in after.vms]
     only_images = set(edited.variables) == {IMAGES} and not vms
-    if (len(vms) < len(about) or not about) and not only_images:
+    if (len(vms) < len(about) or not about) and not (only_images or networks):
         return None
     own = {*after.groups.get("manager", []), *after.groups.get("storage_vms", [])}
     if not ({"vm_ssh_keys", "vm_nics"}.isdisjoint(edited.variables) or own.isdisjoint(vms)):
         return None  # Only a whole run logs in to them, and tells the firewall their interfaces.
+    if networks and not own.isdisjoint(vms):
+        return None
     new = [name for name in vms if name not in before.vms]
-    return Scope(
+    found = Scope(
         vms=vms,
         new=new,
         related=related(before, vms),
         powered=vms if POWERING.intersection(edited.variables) else new,
         images=[name for name, image in after.images.items() if before.images.get(name) != image],
         self_contained=not new and bool(edited.variables) and SELF_CONTAINED.issuperset(edited.variables),
-        ruled=any(is_ruled(declared, name) for declared in (before, after) for name in vms),
+        ruled=networks or any(is_ruled(declared, name) for declared in (before, after) for name in vms),
         restored=list(edited.restored),
+        networks=networks,
     )
+    return None if found.writes_rules and edited.leftovers else found
 
 
 def shared_things(scope: Scope, after: Declared) -> tuple[frozenset[str], frozenset[str]]:

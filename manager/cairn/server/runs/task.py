@@ -5,10 +5,11 @@ from __future__ import annotations
 import os
 import time
 from collections.abc import Iterable, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.base.resource import Object
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import NotInstalled, Object
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations import stamps
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations.claims import WAITS_FOR
 from ansible_collections.cairn.hci.plugins.plugin_utils.read.host_variables import plain
@@ -28,8 +29,17 @@ class Uncertain(Exception):
     """Only a playbook can tell, or do it."""
 
 
+class Later(Uncertain):
+    """A run that changes nodes may be in the way. The task begins once more when it has its turn among those."""
+
+
 class Failed(Exception):
     """The task has failed, and its progress says why."""
+
+
+def codes_of(result: Object) -> set[str]:
+    """Return the codes of a result's problems."""
+    return {one["code"] for one in result.get("problems", ())}
 
 
 def checked(module: str, arguments: Object, *, check: bool) -> library.Call:
@@ -89,7 +99,7 @@ class Task:
             self.recorder.progress.waits, self.recorder.progress.steps[-1].notes = "", []
             if result is None:
                 continue
-            if result.get("changed") or UNABLE.isdisjoint(one["code"] for one in result.get("problems", ())):
+            if result.get("changed") or UNABLE.isdisjoint(codes_of(result)):
                 return node, result or {"failed": True, "msg": SILENT.format(node)}
             unable = unable or (node, result)
         if unable is None:
@@ -111,3 +121,17 @@ class Task:
         """Make and record one step of the task."""
         self.begin(name)
         return self.record(*self.call(nodes, steps, only))
+
+    def perform_on_all(self, name: str, nodes: Sequence[str], module: str, arguments: Object) -> None:
+        """Make and record one step that some nodes do at the same time. It must succeed on each."""
+        self.begin(name)
+        call = checked(module, arguments, check=self.order.check)
+        self.recorder.calling = not call.check_mode
+        with ThreadPoolExecutor(len(nodes)) as pool:
+            results = list(pool.map(lambda node: self.nodes.call(node, call, lambda _line: None), nodes))
+        if any(result is None or NotInstalled.code in codes_of(result) for result in results):
+            raise Uncertain(f"a node can't do {module}")
+        self.recorder.calling = False
+        found = [one or {"failed": True, "msg": SILENT.format(node)} for node, one in zip(nodes, results, strict=True)]
+        for node, result in sorted(zip(nodes, found, strict=True), key=lambda pair: bool(pair[1].get("failed"))):
+            self.record(node, result)

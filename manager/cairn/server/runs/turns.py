@@ -1,7 +1,7 @@
 """Which runs wait for which. Pure.
 
-Those that change nodes go one at a time. Those of a VM keep their order, unless the table of pairs lets them run
-together. All others run side by side.
+Those that change nodes go one at a time, and so do those that write the rules of networks. Those of a VM keep their
+order, unless the table of pairs lets them run together. All others run side by side.
 """
 
 from __future__ import annotations
@@ -40,6 +40,7 @@ class Turn:
     aside: bool = False  # it changes networks, users or what follows from VMs
     urgent: bool = False  # it is a restore, which goes before those, or on beside them
     ruled: bool = False  # but not beside them, because it writes the rules of the networks, too
+    rules: bool = False  # it may write those rules, all of them and from its own commit
 
 
 def operation_of(verb: str, power: str, *, edits_vms: bool) -> Operation | None:
@@ -55,6 +56,8 @@ def hinders(first: Turn, second: Turn) -> bool:
         return first.running and second.ruled
     if (first.cluster and second.cluster) or first.makes & second.needs:
         return True
+    if first.rules and second.rules and (first.running or not second.urgent):
+        return True
     if first.operation is None or second.operation is None or first.vms.isdisjoint(second.vms):
         return False
     # That may take hours, and then gets the newest inventory.
@@ -66,5 +69,6 @@ def hinders(first: Turn, second: Turn) -> bool:
 def obstacle(own: Turn, earlier: Iterable[Turn], later: Iterable[Turn]) -> Turn | None:
     """Return the run that one has to wait for; a running one if there is any."""
     found = [one for one in earlier if hinders(one, own)]
-    found += [one for one in later if one.running and one.cluster and own.cluster and hinders(one, own)]
+    rivals = (one for one in later if (one.cluster and own.cluster) or (one.rules and own.rules))
+    found += [one for one in rivals if one.running and hinders(one, own)]
     return max(found, key=lambda one: one.running, default=None)

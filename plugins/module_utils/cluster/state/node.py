@@ -142,6 +142,7 @@ def vm_facts(params: Object) -> Object:
     """Return only what changes with the VMs, and the playbook that has the cluster's lock."""
     found = libvirt_report.libvirt(None)
     of_cluster = (reader().contents(False) if params["images"] else {}) | own_images()
+    of_cluster["protected"] = managed.protected()
     return {**of_cluster, "pools": pools.report(), "domains": found["domains"], "locked_by": node_lock.current_holder()}
 
 

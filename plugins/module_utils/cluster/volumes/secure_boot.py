@@ -100,6 +100,12 @@ class SecureBootCertificates(StorageResource):
         super().__init__(params)
         self.contents: dict[str, tuple[bytes, bytes | None]] = {}
 
+    def expand(self, items: list[Object]) -> list[Object]:
+        """Raise MissingLibrary at once for a caller that can't install it."""
+        if self.params.get("needs_library"):
+            library("varstore.edk2")
+        return super().expand(items)
+
     def open(self) -> None:
         """Connect."""
         self.storage.open_pools()

@@ -136,7 +136,7 @@ def leavings() -> Object:
         "uploads": UPLOADS.exists(),
         "ovn_databases": there and not left,
         "ovn_left": left,
-        "protected": _protected(),
+        "protected": protected(),
         "pool_addresses": _pool_addresses(),
     }
 
@@ -149,7 +149,7 @@ def _pool_addresses() -> Object:
         return {}
 
 
-def _protected() -> list[Object]:
+def protected() -> list[Object]:
     """The interfaces of VMs that this node's rules protect."""
     try:
         return list(json.loads(PROTECTED.read_bytes()))

@@ -9,9 +9,9 @@ Private to the collection.
 from __future__ import annotations
 
 from collections.abc import Iterable
-from contextlib import suppress
+from contextlib import closing, suppress
 
-from ...base.resource import Change, NotInstalled, Object, Resource, ResourceError
+from ...base.resource import Change, NotInstalled, Object, Resource, ResourceError, converge, warn
 from .addresses import assign_addresses
 from .database import GLOBAL, MARK, Northbound
 from .port import port_name
@@ -163,3 +163,12 @@ class IsolatedNetworks(Resource):
                     for _current, item, changes in work
                 }
             )
+
+
+def establish(params: Object, check_mode: bool) -> Object:
+    """Return the result of the module ovn_network."""
+    with closing(IsolatedNetworks(params)) as networks:
+        outcome = converge(networks, [], check_mode)
+    for vm, addresses in networks.moved.items():
+        warn(f"{vm} gets {addresses}. Restart it, or it may have no network for up to an hour.")
+    return {"changed": outcome["changed"], "diff": outcome["diff"], "addresses": networks.addresses_by_vm()}

@@ -13,4 +13,6 @@ from ...cluster.volumes.secure_boot import SecureBootCertificates
 from ...engines.ceph.connection import CONNECTION
 
 OPTIONS = {"name": {"type": "str", "required": True}, "pool": {"type": "str", "default": "vms"}}
-ENTRY = managing(SecureBootCertificates, OPTIONS, CONNECTION)
+# With needs_library, check mode fails, too, on a node without python3-virt-firmware.
+COMMON = CONNECTION | {"needs_library": {"type": "bool", "default": False}}
+ENTRY = managing(SecureBootCertificates, OPTIONS, COMMON)
