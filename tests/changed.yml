@@ -377,6 +377,7 @@ first:
     paths:
       - roles/backup
       - playbooks/vm/backup.yml
+      - "{playbooks/vm/delete_backups.yml,plugins/module_utils/verbs/former_backups.py}"
       - tests/lab/harness/repository.py
       - plugins/{*/*/backups.py,*/vm/backup.py,*/vm_backup.py}
       - plugins/module_utils/{cluster/health/backups.py,programs/agent/cairn_backup.py,verbs/backup}
@@ -517,7 +518,7 @@ first:
     run: [test-day]
     paths:
       - manager/{pyproject.toml,cairn/*.py}
-      - manager/cairn/server/{*.py,changes,cluster,guests,inventory,monitoring,runs}
+      - manager/cairn/server/{*.py,backups,changes,cluster,guests,inventory,monitoring,runs}
       - roles/{manager,monitoring}
       - playbooks/{steps/manager.yml,steps/inventory.yml,steps/publish.yml,vars/verbs.yml}
       - plugins/{*/cluster/manager.py,*/vm/steps.py}

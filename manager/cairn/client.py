@@ -26,6 +26,7 @@ from websockets.exceptions import InvalidStatus
 from websockets.sync.client import connect
 from websockets.sync.connection import Connection
 
+from cairn.downloads import save
 from cairn.errors import Refused, Unavailable
 from cairn.models import (
     UNDER_WAY,
@@ -43,6 +44,9 @@ from cairn.models import (
     Delivery,
     Download,
     Edit,
+    FileEntry,
+    FileList,
+    FormerVm,
     Hardware,
     Image,
     ImportChoices,
@@ -104,6 +108,7 @@ BLOCK = 1 << 20
 # Seconds that the manager may take to answer.
 TIMEOUT = 60
 EXAMINATION = 300  # seconds that it may spend on looking at a new server
+READING = 900  # seconds that a node may take to open a backup
 ERRORS = {each.status: each for each in Refused.__subclasses__()}
 PATIENCE = 300  # seconds for which the manager may be away during a run, for example because its own VM moves
 
@@ -534,7 +539,39 @@ class Cairn:
         """End a trust at once."""
         self._call("DELETE", f"trusts/{name}")
 
+    # -- Files in backups, and exports
+
+    def backup_files(self, vm: str, backup: str, path: str = "/") -> FileList:
+        """Return what a folder in a backup has; for /, its file systems."""
+        answer = self._call("GET", f"vms/{vm}/backups/{backup}/files", params={"path": path}, timeout=TIMEOUT + READING)
+        return FileList.model_validate_json(answer.content)
+
+    def save_from_backup(self, vm: str, backup: str, path: str, folder: Path) -> Path:
+        """Save a file of a backup in a folder, or a folder of it as a tar archive. Return the new file."""
+        return self._save(f"vms/{vm}/backups/{backup}/content", folder, path=path)
+
+    def former_vms(self) -> list[FormerVm]:
+        """Return the backups that never expire, because their VMs are gone or no longer backed up."""
+        answer = self._call("GET", "backups/former", timeout=TIMEOUT + READING)
+        return TypeAdapter(list[FormerVm]).validate_json(answer.content)
+
+    def delete_backups(self, vm: str, backups: list[str]) -> Run:
+        """Delete exactly these backups of a removed VM, for good."""
+        return self.start("delete_backups", {"of": vm, "ids": " ".join(backups)})
+
+    def exported(self, run: str) -> list[FileEntry]:
+        """Return the files that an export has written."""
+        return self._get(list[FileEntry], f"runs/{run}/files")
+
+    def save_exported(self, run: str, name: str, folder: Path) -> Path:
+        """Save one of them in a folder, and return the new file."""
+        return self._save(f"runs/{run}/files/{name}", folder)
+
     # -- HTTP
+
+    def _save(self, address: str, folder: Path, **query: str) -> Path:
+        with self._open("GET", address, params=query, timeout=TIMEOUT + READING) as response:
+            return save(response, folder)
 
     def _get(self, kind: type[T], path: str, **query: Any) -> T:
         return TypeAdapter(kind).validate_json(self._call("GET", path, params=query).content)

@@ -30,6 +30,11 @@ def size(amount: float, unit: str = "") -> str:
     return f"{value:.0f} {unit}" if unit in ("KiB", "MiB") else f"{number(value)} {unit}"
 
 
+def file_size(amount: int) -> str:
+    """Write the size of a file, which may be a few bytes."""
+    return size(amount) if amount >= 1024 else count(amount, "byte")
+
+
 def size_parts(text: str) -> tuple[str, str]:
     """Split a size as people write it, such as 16GiB, into number and unit."""
     found = re.fullmatch(r"\s*([\d.]+)\s*([KMGTP]?)i?B?\s*", text)

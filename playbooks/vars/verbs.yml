@@ -181,6 +181,20 @@ verbs:
     questions:
       - {name: vms, title: VMs, type: vms, required: true}
       - {name: backup_timeout, title: Seconds to wait for the end, type: integer, default: 86400, advanced: true}
+  - name: delete_backups
+    title: Delete backups of a removed VM
+    playbook: vm/delete_backups.yml
+    play: Delete backups of a removed VM for good
+    needs: vms
+    help: They are gone for good. Their space is freed after the next nightly check.
+    page: recovery/backup
+    role: change
+    danger: true
+    done: "{of}: backups deleted"
+    changes: false
+    questions:
+      - {name: of, title: Name of the removed VM, required: true}
+      - {name: ids, title: IDs of the backups, required: true, help: As the list of such backups shows them.}
   - name: import
     title: Import a VM
     playbook: vm/import.yml

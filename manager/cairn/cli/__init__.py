@@ -12,7 +12,7 @@ from typing import Annotated
 import typer
 
 from cairn import __version__
-from cairn.cli import alerts, changes, clusters, images, login, network, node, trash, verbs, vm, vmware
+from cairn.cli import alerts, backups, changes, clusters, images, login, network, node, trash, verbs, vm, vmware
 from cairn.cli.audit import audit
 from cairn.cli.bootstrap import bootstrap
 from cairn.cli.command import explain
@@ -51,6 +51,7 @@ def build(words: list[str]) -> typer.Typer:
     app.add_typer(vm.app, name="vm")
     app.add_typer(vmware.app, name="vmware")
     app.add_typer(images.app, name="image")
+    app.add_typer(backups.app, name="backup")
     app.add_typer(trash.app, name="trash")
     app.add_typer(node.app, name="node")
     app.add_typer(network.app, name="network")

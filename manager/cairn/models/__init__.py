@@ -6,7 +6,11 @@ inventory's variables.
 
 from __future__ import annotations
 
-from cairn.models import changes, clusters, hardware, history, images, networks, people, problems, runs, state
+from cairn.models import backups, changes, clusters, hardware, history, images, networks, people, problems, runs, state
+
+FileEntry = backups.FileEntry
+FileList = backups.FileList
+FormerVm = backups.FormerVm
 
 Acceptance = changes.Acceptance
 Change = changes.Change

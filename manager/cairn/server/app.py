@@ -97,6 +97,7 @@ def create_app(settings: Settings, manager: Manager | None = None) -> FastAPI:
             await working.enter_async_context(Acme(settings))
             await working.enter_async_context(Housekeeper(parts))
             await working.enter_async_context(parts.peers)
+            working.callback(parts.readers.close)
             yield
 
     app = Described(

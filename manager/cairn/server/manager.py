@@ -8,6 +8,8 @@ from typing import TYPE_CHECKING, Annotated, cast
 from fastapi import Depends
 from fastapi.requests import HTTPConnection
 
+from cairn.server.readers import Readers
+
 if TYPE_CHECKING:
     from cairn.models import Move
     from cairn.server.changes import Changes
@@ -38,6 +40,7 @@ class Manager:
     shells: Shells
     peers: Peers
     moves: dict[str, Move] = field(default_factory=dict)
+    readers: Readers = field(default_factory=Readers)
 
 
 def manager(connection: HTTPConnection) -> Manager:

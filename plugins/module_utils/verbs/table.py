@@ -10,8 +10,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from . import migrations, power, snapshots, volumes
+from . import former_backups, migrations, power, snapshots, volumes
 from .verb import Verb
 
-FILES = (power, migrations, snapshots, volumes)
+FILES = (power, migrations, snapshots, volumes, former_backups)
 VERBS: dict[str, Verb[Any]] = {one.name: one for file in FILES for one in vars(file).values() if isinstance(one, Verb)}

@@ -50,8 +50,8 @@ base_monitoring_packages: [openssl, prometheus-exporter-exporter, prometheus-nod
 base_ha_monitoring_packages: [prometheus-hacluster-exporter]
 
 # Installed only if there is a repository for backups.
-# restic needs fuse3 to show backups as files.
-base_backup_packages: [fuse3, python3-fusepy, restic]
+# restic needs fuse3 to show backups as files, and libguestfs reads the guests' file systems in them.
+base_backup_packages: [fuse3, libguestfs-xfs, python3-fusepy, python3-guestfs, restic]
 
 # Installed only if there is a second cluster.
 base_mirror_packages: [rbd-mirror]

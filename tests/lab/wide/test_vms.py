@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 
 from tests.lab.harness.basics import wait
@@ -27,6 +29,12 @@ def write(machines, vm, word):
 def note(site, vm):
     """Return the note of a guest, which may be booting and have no address."""
     return Machines(site.path).inside(vm, "cat /data/note")
+
+
+def former(machines):
+    """Return the IDs of the backups of removed VMs."""
+    found = json.loads(machines.run("alpha", "cairn-backup forget --json"))["vms"]
+    return {vm["name"]: [one["id"] for one in vm["backups"]] for vm in found}
 
 
 def test_a_vm_is_stopped_and_started(play, site, machines):
@@ -63,6 +71,7 @@ def test_copies_have_the_data_of_their_moment(backups, play, site, machines):
     play("vm/rename", vm="twin", new_name="sibling")
     assert (note(site, "again"), note(site, "sibling")) == ("saved", "cloned")
     end_head_start(site)
+    play("vm/backup", vms="sibling")
     play("vm/export", vm="sibling", to=f"beta:{FOLDER}")
     # The imported VM keeps the MAC address, so the other one has to go.
     hosts["sibling"] |= GONE
@@ -77,3 +86,5 @@ def test_copies_have_the_data_of_their_moment(backups, play, site, machines):
     for vm in ("again", "sibling", "arrived"):
         del hosts[vm]
     assert set(machines.where()) == {"web1", "web2", "db1"}
+    play("vm/delete_backups", of="sibling", ids=",".join(former(machines)["sibling"]))
+    assert "sibling" not in former(machines)

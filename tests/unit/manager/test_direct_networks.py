@@ -167,7 +167,8 @@ def test_the_calls_write_the_texts_of_the_roles(tmp_path):
         variables = {"cairn_plan": plan, "ovn_uplink": "lan", "ansible_search_path": [str(folder)]}
         render = Templar(DataLoader(), variables).template
         for one in yaml.safe_load((folder / f"tasks/{file}.yml").read_text())[0]["cairn.hci.config_file"]["files"]:
-            written[render(trust_as_template(one["path"]))] = render(trust_as_template(one["content"]))
+            content = one["content"].replace("ansible.builtin.", "")
+            written[render(trust_as_template(one["path"]))] = render(trust_as_template(content))
     given = rules.files_of(plan)
     assert given["rules"] == written["/etc/cairn/protection.nft"]
     assert given["interfaces"] == written["/etc/cairn/protection.json"]

@@ -8,6 +8,7 @@ from cairn.models import Problems
 from cairn.server.api import (
     alerts,
     audit,
+    backups,
     clusters,
     guests,
     inventory,
@@ -37,3 +38,4 @@ router = APIRouter(
 )
 for part in (live, nodes, shells, alerts, inventory, guests, networks, quotas, runs, streams, people, audit, clusters):
     router.include_router(part.router)
+router.include_router(backups.router)

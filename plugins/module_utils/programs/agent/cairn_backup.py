@@ -13,6 +13,7 @@ from ...base.resource import ResourceError
 CODE = "ansible_collections.cairn.hci.plugins.module_utils."
 # The module of each command; its main() takes the arguments and returns the exit status.
 COMMANDS = {
+    "browse": "verbs.restore.browse",
     "damaged": "verbs.backup.damaged",
     "fetch": "verbs.restore.fetch",
     "files": "verbs.restore.files",

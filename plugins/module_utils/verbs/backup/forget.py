@@ -8,6 +8,7 @@ Private to the collection. Programs on the nodes use it without Ansible.
 
 from __future__ import annotations
 
+import json
 from collections.abc import Mapping
 
 from ...base.command import say
@@ -18,7 +19,7 @@ from ...engines.store.interface import Store
 from ...engines.store.opener import connection
 from . import owners, records
 from .night import CONNECTION
-from .restic import HOST, Restic
+from .restic import HOST, Restic, to_point
 from .settings import Settings, read_settings
 
 
@@ -52,6 +53,42 @@ def choose(name: str, there: Mapping[str, list[Object]], vms: Mapping[str, Recor
     return [one for one in known if one["id"] in wanted or one["short_id"] in wanted] if wanted else unused
 
 
+def check_former(restic: Restic, store: Store, name: str, wanted: list[str]) -> bool:
+    """Refuse IDs that aren't of former VMs with this name. Return whether nothing of the name would be left."""
+    there, vms = restic.by_name(), backed_up(restic.settings, store)
+    unused = {one["short_id"] for one in former(there, vms).get(name, ())}
+    if others := [one for one in wanted if one not in unused]:
+        raise ResourceError(f"{', '.join(others)}: no backup of a removed VM {name}, so nothing was deleted.")
+    return name not in vms and name not in restic.settings.vms and len(set(wanted)) == len(there.get(name, ()))
+
+
+def remove_former(name: str, wanted: list[str], *, check: bool) -> None:
+    """Remove exactly these backups, none of which may be of a VM that still gets some."""
+    settings = read_settings()
+    restic = Restic(settings)
+    with connection(CONNECTION) as cluster, cluster.store(settings.pool) as store:
+        is_all = check_former(restic, store, name, wanted)
+        if not check:
+            remove(restic, store, cluster.cluster_id(), name, wanted)
+            if is_all:
+                store.put(records.OBJECT, {}, [name])
+
+
+def listed() -> Object:
+    """Return the backups of former VMs as the manager takes them, or why they are unknown."""
+    try:
+        settings = read_settings()
+        with connection(CONNECTION) as cluster, cluster.store(settings.pool) as store:
+            found = former(Restic(settings, reader=True).by_name(), backed_up(settings, store))
+    except ResourceError as error:
+        return {"code": "failed", "text": str(error)}
+
+    def described(one: Object) -> Object:
+        return {"id": one["short_id"], "at": one["time"], "size": (to_point(one) or {}).get("size") or 0}
+
+    return {"vms": [{"name": name, "backups": list(map(described, own))} for name, own in sorted(found.items())]}
+
+
 def remove(restic: Restic, store: Store, fsid: str, name: str, wanted: list[str]) -> int:
     """Remove backups of a VM, and return how many."""
     if restic.settings.append_only:
@@ -71,7 +108,10 @@ def remove(restic: Restic, store: Store, fsid: str, name: str, wanted: list[str]
 
 
 def main(arguments: list[str]) -> int:
-    """Remove backups. Without arguments, list the VMs that have some but get no more."""
+    """Remove backups. Without arguments, list the VMs that have some but get no more; --json is for the manager."""
+    if arguments == ["--json"]:
+        say(json.dumps(listed()))
+        return 0
     settings = read_settings()
     restic = Restic(settings)
     with connection(CONNECTION) as cluster, cluster.store(settings.pool) as store:

@@ -199,12 +199,17 @@ def arguments_of(words: list[str]) -> argparse.Namespace:
     return parser.parse_args(words)
 
 
-def main(words: list[str]) -> int:
-    """List or copy files. Return 1 if one is missing."""
-    options = arguments_of(words)
+def keep_mounts_private() -> None:
+    """Begin this program again in a mount namespace of its own, unless it has one."""
     if PRIVATE not in os.environ:
         os.environ[PRIVATE] = "1"
         os.execvp("unshare", ["unshare", "--mount", "--propagation=private", *sys.argv])
+
+
+def main(words: list[str]) -> int:
+    """List or copy files. Return 1 if one is missing."""
+    options = arguments_of(words)
+    keep_mounts_private()
     vm, _at, point = options.vm.partition("@")
     restic = Restic(read_settings(), reader=True)
     missing = []

@@ -124,6 +124,8 @@ class Nodes:
         return {node: self.look(node) if "only_vms" in one.params else {"images": []} for node, one in calls.items()}
 
     def call(self, _node, call, _says):
+        if "steps" not in call.params:  # The rules of the security groups, which no VM here has.
+            return {"changed": False}
         return self.perform(call.params["steps"], call.params["only"], check=call.check_mode)
 
     def perform(self, steps, only, *, check):

@@ -180,7 +180,11 @@ def test_nothing_happens_that_was_not_predicted(simulation, seed, number, record
 MUTATIONS = {
     "no second look": [(change, "unforeseen", lambda *_given: []), (rehearsal, "unforeseen", lambda *_given: [])],
     "no withdrawal": [(withdrawals.Withdrawals, "_take_out", lambda *_given: False)],
-    "no reach": [(Reach, "variables", lambda _reach: {})],
+    # Only a playbook has one, so the rules need theirs, too.
+    "no reach": [
+        (Reach, "variables", lambda _reach: {}),
+        ("cairn.server.changes.changes.spares_links", lambda *_: False),
+    ],
 }
 
 

@@ -188,6 +188,9 @@ class Nodes:
             self.cluster.saved(vm).backups.append(Backup(id=secrets.token_hex(4), at=now, new=GIB, size=20 * GIB))
         self._update(run.answers["vms"], lambda _vm: {"backup": now})
 
+    def do_delete_backups(self, run: Run) -> None:
+        self.cluster.deleted_backups += run.answers["ids"].split()
+
     def do_rollback(self, run: Run) -> None:
         vm, now = run.answers["vm"], datetime.now(UTC)
         before = Snapshot(name=f"rollback-{now:%Y%m%d-%H%M%S}", at=now, kind="rollback", by=run.author)

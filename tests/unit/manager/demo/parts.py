@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import asyncio
+import sys
 from collections.abc import AsyncIterator
 from datetime import UTC, datetime, timedelta
+from pathlib import Path
 from typing import Any, Self
 
 from cairn.errors import Missing, Unavailable
@@ -39,6 +41,7 @@ class DemoCluster(DemoServers):
         self.images = frozenset({"vms/base.debian-13.0badcafe"})
         self.claimed: list[Any] = []
         self.unused = unused()
+        self.deleted_backups: list[str] = []
         self.boot = b""  # what the serial consoles have said before somebody joins
         self._saved: dict[str, Saved] = {}
         self._consoles: list[Console] = []  # The event loop doesn't keep their tasks alive.
@@ -51,6 +54,9 @@ class DemoCluster(DemoServers):
 
     async def __aexit__(self, *_other: object) -> None:
         self._loop = None
+
+    def login(self, _address: str) -> list[str]:
+        return [str(Path(__file__).with_name("ssh")), sys.executable, " ".join(self.deleted_backups)]
 
     def claims(self) -> list[Any]:
         return self.claimed

@@ -76,6 +76,7 @@ def values_for(address: str, vm: str, group: str, change: str, run: str) -> dict
         "kind": "serial",
         "do": "snapshot",
     }
+    values |= {"backup": "a90c7d1d"} | ({"path": "/vg.root/etc/hostname"} if "/backups/" in address else {})
     values |= {"node": "node1", "token": "0", "key": "0", "topic": "hardware", "address": "192.0.2.14"}
     for word, name in (("/do/", "snapshot"), ("/groups/", "vm_memory"), ("/handbook/", "manager/users")):
         values |= {"name": name} if word in address else {}

@@ -12,6 +12,7 @@ from fastapi import APIRouter
 from fastapi.responses import Response
 
 from cairn.models import Backup, Saved, Snapshot
+from cairn.server.backups.files import may_browse
 from cairn.server.web.live import part
 from cairn.server.web.pages.drawer import drawer
 from cairn.server.web.pages.vm import back_up
@@ -106,7 +107,9 @@ def _row(view: View, name: str, one: Snapshot | Backup) -> dict[str, Any]:
         source, title = f"backup:{name}@{one.id}", "Backup"
         ways = {"Restore": view.way("restore_over", name, one.id)}
         about = f"{size(one.new)} new"
+        files = f"/vms/{name}/backups/{one.id}" if may_browse(view.parts, view.user, name, one.id) else ""
     else:
+        files = ""
         source, title = f"{name}@{one.name}", one.name
         ways = {
             "Roll back": view.way("rollback", name, one.name),
@@ -115,4 +118,4 @@ def _row(view: View, name: str, one: Snapshot | Backup) -> dict[str, Any]:
         made = f"by {one.by}" if one.by else one.kind if one.kind not in NAMED else ""
         about = ", ".join(part for part in (one.reason, made, "" if one.clean else "as after a power cut") if part)
     copy = f"/new?{urlencode({'source': source})}" if view.creates else ""
-    return {"at": one.at, "title": title, "about": about, "copy_from": copy, "ways": ways}
+    return {"at": one.at, "title": title, "about": about, "copy_from": copy, "files": files, "ways": ways}

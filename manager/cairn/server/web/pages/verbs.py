@@ -28,6 +28,7 @@ KINDS = {"bool": "bool", "integer": "integer", "choice": "choice", "node": "choi
 BETTER = (
     *("power", "clone", "restore", "rename", "trash", "move_to_trash", "restore_from_trash", "delete_from_trash"),
     *("list_vmware", "import_vmware"),
+    "delete_backups",  # The page of the backups lists their IDs.
 )
 ANY_VM = re.compile(r"( of)? (a VM|VMs)")  # in a title, which names the VM instead
 EMPTYING = ("drain", "reboot", "remove_node")  # They move all VMs of a node to the others.

@@ -1,0 +1,37 @@
+"""The backups of removed VMs, as the manager lists and deletes them. restic is real."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup import records
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.former_backups import delete_backups
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.verb import Context
+
+
+def delete(ids, *, check=False):
+    return delete_backups.perform(Context("ops1", [], [], check), {"of": "web1", "ids": " ".join(ids)})
+
+
+def test_only_the_named_backups_of_a_removed_vm_are_deleted(site, capfd):
+    def former():
+        capfd.readouterr()
+        site.command("forget", "--json")
+        return [one["id"] for vm in json.loads(capfd.readouterr().out)["vms"] for one in vm["backups"]]
+
+    assert (site.run(1), site.run(2)) == (0, 0)
+    first, second = (one["id"] for one in site.restic.points("web1"))
+    assert former() == []
+    with pytest.raises(ResourceError, match="no backup of a removed VM"):
+        delete([first])
+    site.declare()
+    site.run(3)
+    with pytest.raises(ResourceError, match="0badcafe: no backup"):
+        delete([first, "0badcafe"])
+    assert (delete([first], check=True).changed, sorted(former())) == (True, sorted([first, second]))
+    delete([first])
+    assert (former(), [one["id"] for one in site.record("web1")["points"]]) == ([second], [second])
+    delete([second])
+    assert (former(), "web1" in records.read_backups(site.store)) == ([], False)
