@@ -17,6 +17,7 @@ plugin_routing:
     domain_info: {action_plugin: cairn.hci.step}
     ha_info: {action_plugin: cairn.hci.step}
     ovn_info: {action_plugin: cairn.hci.step}
+    ovn_network: {action_plugin: cairn.hci.step}
     pci_device: {action_plugin: cairn.hci.step}
     rbd_image: {action_plugin: cairn.hci.step}
     rbd_image_info: {action_plugin: cairn.hci.step}
