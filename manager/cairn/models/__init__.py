@@ -6,7 +6,24 @@ inventory's variables.
 
 from __future__ import annotations
 
-from cairn.models import changes, clusters, hardware, history, images, networks, people, problems, runs, state, wanted
+from cairn.models import (
+    backups,
+    changes,
+    clusters,
+    hardware,
+    history,
+    images,
+    networks,
+    people,
+    problems,
+    runs,
+    state,
+    wanted,
+)
+
+FileEntry = backups.FileEntry
+FileList = backups.FileList
+FormerVm = backups.FormerVm
 
 Acceptance = changes.Acceptance
 Change = changes.Change

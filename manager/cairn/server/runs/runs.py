@@ -74,7 +74,7 @@ class About(TypedDict, total=False):
     about: list[str]  # the VMs and nodes that it concerns; by default, those that the answers name
     tags: list[str]  # only these parts of the playbook
     upkeep: bool  # it changes neither nodes nor VMs
-    edited: Edited  # it only concerns VMs, whose steps may need no playbook
+    edited: Edited  # it only concerns VMs or their networks, whose steps may need no playbook
     foreseen: Foreseen  # it is refused if it would do more than this
     reach: Reach  # what its playbook may do to VMs; by default, all that the inventory says
 
@@ -275,8 +275,8 @@ class Runs(Background):
         """Return what a run would do of other changes, although its prediction hasn't said so."""
         if active.foreseen is None:
             return []
-        seen = {one.text for one in active.foreseen.effects}
-        return [one for one in self.carried(active.run.change, not active.calls) if one.text not in seen]
+        seen, wide = {one.text for one in active.foreseen.effects}, active.writes_rules or not active.calls
+        return [one for one in self.carried(active.run.change, wide) if one.text not in seen]
 
     def _play(self, active: Active) -> None:
         """Start the playbook of a run, unless it has just turned out to need one."""
