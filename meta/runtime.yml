@@ -17,6 +17,7 @@ plugin_routing:
     domain_info: {action_plugin: cairn.hci.step}
     ha_info: {action_plugin: cairn.hci.step}
     ovn_info: {action_plugin: cairn.hci.step}
+    ovn_network: {action_plugin: cairn.hci.step}
     pci_device: {action_plugin: cairn.hci.step}
     rbd_image: {action_plugin: cairn.hci.step}
     rbd_image_info: {action_plugin: cairn.hci.step}
@@ -116,6 +117,7 @@ action_groups:
     - vm_snapshot
     - vm_snapshot_info
     - vsphere_info
+    - wanted
     - work_info
     - xapi_cloud_vm
     - xapi_passthrough

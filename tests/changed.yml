@@ -378,6 +378,7 @@ first:
     paths:
       - roles/backup
       - playbooks/vm/backup.yml
+      - "{playbooks/vm/delete_backups.yml,plugins/module_utils/verbs/former_backups.py}"
       - tests/lab/harness/repository.py
       - plugins/{*/*/backups.py,*/vm/backup.py,*/vm_backup.py}
       - plugins/module_utils/{cluster/health/backups.py,programs/agent/cairn_backup.py,verbs/backup}
@@ -514,12 +515,13 @@ first:
   - {what: Grafana, run: ["test-manager:grafana"], paths: ["roles/monitoring/*/grafana*", "manager/cairn/server/{monitoring,web/pages}/grafana.py"]}
   - {what: the console, run: [console], paths: ["manager/cairn/server/{web,forward,peers}"]}
   - {what: the API, run: [test-api], paths: ["manager/cairn/{server/api,server/access,models}"]}
+  - {what: the wanted state, run: [test-wide], paths: [plugins/module_utils/engines/manager.py]}
   - {what: the command line, run: ["test-manager:manager"], paths: ["manager/cairn/{cli,client.py}"]}
   - what: the manager
     run: [test-day]
     paths:
       - manager/{pyproject.toml,cairn/*.py}
-      - manager/cairn/server/{*.py,changes,cluster,guests,inventory,monitoring,runs}
+      - manager/cairn/server/{*.py,backups,changes,cluster,guests,inventory,monitoring,runs}
       - roles/{manager,monitoring}
       - playbooks/{steps/manager.yml,steps/inventory.yml,steps/publish.yml,vars/verbs.yml}
       - plugins/{*/cluster/manager.py,*/vm/steps.py}

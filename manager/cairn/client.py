@@ -13,7 +13,7 @@ from __future__ import annotations
 import os
 import ssl
 import time
-from collections.abc import Callable, Generator, Iterator
+from collections.abc import Callable, Generator, Iterator, Sequence
 from contextlib import contextmanager
 from hashlib import sha256
 from pathlib import Path
@@ -26,6 +26,7 @@ from websockets.exceptions import InvalidStatus
 from websockets.sync.client import connect
 from websockets.sync.connection import Connection
 
+from cairn.downloads import save
 from cairn.errors import Refused, Unavailable
 from cairn.models import (
     UNDER_WAY,
@@ -43,6 +44,9 @@ from cairn.models import (
     Delivery,
     Download,
     Edit,
+    FileEntry,
+    FileList,
+    FormerVm,
     Hardware,
     Image,
     ImportChoices,
@@ -68,6 +72,7 @@ from cairn.models import (
     Occupant,
     Offer,
     Order,
+    Outcome,
     Parting,
     Place,
     Power,
@@ -96,6 +101,7 @@ from cairn.models import (
     Verb,
     Vm,
     VmDetails,
+    Wanted,
 )
 
 T = TypeVar("T")
@@ -104,6 +110,7 @@ BLOCK = 1 << 20
 # Seconds that the manager may take to answer.
 TIMEOUT = 60
 EXAMINATION = 300  # seconds that it may spend on looking at a new server
+READING = 900  # seconds that a node may take to open a backup
 ERRORS = {each.status: each for each in Refused.__subclasses__()}
 PATIENCE = 300  # seconds for which the manager may be away during a run, for example because its own VM moves
 
@@ -186,9 +193,19 @@ class Cairn:
         """Delete exactly this image in the trash, for good."""
         return self.start("delete_from_trash", {"pool": image.pool, "image": image.name, "id": image.id})
 
-    def vms(self) -> list[Vm]:
-        """Return all VMs."""
-        return self._get(list[Vm], "vms")
+    def vms(self, tags: Sequence[str] = (), groups: Sequence[str] = ()) -> list[Vm]:
+        """Return all VMs, or those that have all of some tags and are in all of some groups."""
+        found = self._get(list[Vm], "vms", tag=list(tags), group=list(groups))
+        # An older manager ignores the question, and returns all.
+        return [vm for vm in found if {*tags} <= {*vm.tags} and {*groups} <= {*vm.groups}]
+
+    def tags(self) -> dict[str, list[str]]:
+        """Return the VMs that have each tag."""
+        return self._get(dict[str, list[str]], "tags")
+
+    def groups(self) -> dict[str, list[str]]:
+        """Return the VMs in each group of the inventory."""
+        return self._get(dict[str, list[str]], "groups")
 
     def vm(self, name: str) -> VmDetails:
         """Return a VM as it is, and as the inventory declares it."""
@@ -298,6 +315,10 @@ class Cairn:
     def propose(self, *edits: Edit, title: str = "") -> Change:
         """Propose a change of the inventory. Nothing happens yet."""
         return self._send(Change, "changes", Proposal(edits=list(edits), title=title))
+
+    def establish(self, wanted: Wanted, *, check: bool = False) -> Outcome:
+        """Begin to make VMs and networks as they are wanted, by one change; with `check`, only propose that."""
+        return self._send(Outcome, "wanted", wanted, params={"check": check}, timeout=2 * TIMEOUT)
 
     def apply(self, change: str) -> Run:
         """Write a change to the inventory, and start the run that applies it."""
@@ -534,7 +555,39 @@ class Cairn:
         """End a trust at once."""
         self._call("DELETE", f"trusts/{name}")
 
+    # -- Files in backups, and exports
+
+    def backup_files(self, vm: str, backup: str, path: str = "/") -> FileList:
+        """Return what a folder in a backup has; for /, its file systems."""
+        answer = self._call("GET", f"vms/{vm}/backups/{backup}/files", params={"path": path}, timeout=TIMEOUT + READING)
+        return FileList.model_validate_json(answer.content)
+
+    def save_from_backup(self, vm: str, backup: str, path: str, folder: Path) -> Path:
+        """Save a file of a backup in a folder, or a folder of it as a tar archive. Return the new file."""
+        return self._save(f"vms/{vm}/backups/{backup}/content", folder, path=path)
+
+    def former_vms(self) -> list[FormerVm]:
+        """Return the backups that never expire, because their VMs are gone or no longer backed up."""
+        answer = self._call("GET", "backups/former", timeout=TIMEOUT + READING)
+        return TypeAdapter(list[FormerVm]).validate_json(answer.content)
+
+    def delete_backups(self, vm: str, backups: list[str]) -> Run:
+        """Delete exactly these backups of a removed VM, for good."""
+        return self.start("delete_backups", {"of": vm, "ids": " ".join(backups)})
+
+    def exported(self, run: str) -> list[FileEntry]:
+        """Return the files that an export has written."""
+        return self._get(list[FileEntry], f"runs/{run}/files")
+
+    def save_exported(self, run: str, name: str, folder: Path) -> Path:
+        """Save one of them in a folder, and return the new file."""
+        return self._save(f"runs/{run}/files/{name}", folder)
+
     # -- HTTP
+
+    def _save(self, address: str, folder: Path, **query: str) -> Path:
+        with self._open("GET", address, params=query, timeout=TIMEOUT + READING) as response:
+            return save(response, folder)
 
     def _get(self, kind: type[T], path: str, **query: Any) -> T:
         return TypeAdapter(kind).validate_json(self._call("GET", path, params=query).content)

@@ -60,6 +60,12 @@ verbs:
       - {name: vms, title: VMs, type: vms, required: true}
       - {name: snapshot, title: Name, label: true, help: "The default is the present time, such as manual-2026-12-22-170500.", own: true}
       - {name: reason, title: Reason, help: Whoever finds the snapshot later will be grateful., own: true}
+      - name: memory
+        title: With memory
+        type: bool
+        default: false
+        help: After a rollback, the guest goes on where it was. It is paused while its memory is saved.
+        own: true
       - *claimed
 
   - name: snapshots
@@ -93,7 +99,7 @@ verbs:
     title: Roll back to a snapshot
     playbook: vm/rollback.yml
     play: Roll a VM back
-    check: one_snapshot
+    check: rollback
     help: Shuts the VM down, returns all its disks to the snapshot, and starts it again. A new snapshot keeps the present state.
     page: vms/snapshots
     about: vm
@@ -104,6 +110,12 @@ verbs:
     questions:
       - {name: vm, title: VM, type: vm, required: true}
       - {name: snapshot, title: Snapshot, type: snapshot, required: true, own: true}
+      - name: memory
+        title: Go on from its memory, if it has any
+        type: bool
+        default: true
+        help: That also starts a VM that is off. Without, the guest boots as after a power cut.
+        own: true
       - *claimed
 
   - name: restore
@@ -156,6 +168,41 @@ verbs:
       - {name: new_name, title: Name of the new VM, help: "By default, the VM's name with -clone."}
       - *lock
 
+  - name: flatten
+    title: Make clones independent
+    playbook: vm/flatten.yml
+    play: Give clones their own data
+    check: snapshot
+    help: They get their own copy of the data that they share with a VM or an image, which takes that much space. They keep running.
+    page: vms/templates
+    about: vm
+    role: change
+    whole: true
+    done: "{vms}: made independent"
+    button: Make independent
+    changes: false
+    questions:
+      - {name: vms, title: VMs, type: vms, required: true}
+
+  - name: make_image
+    title: Make an image of a VM
+    playbook: vm/make_image.yml
+    play: Make an image for new VMs
+    check: make_image
+    help: A template for new VMs, with all that is on the disk. Whoever may create VMs can use it. The VM keeps running.
+    page: vms/templates
+    about: vm
+    role: change
+    whole: true
+    done: "{vm}: copied to the image {image}"
+    button: Make image
+    changes: false
+    questions:
+      - {name: vm, title: VM, type: vm, required: true}
+      - {name: image, title: Name of the image, required: true, help: New VMs name it in vm_image.}
+      - {name: snapshot, title: Snapshot, type: snapshot, help: The default is the present state.}
+      - {name: disk, title: Disk, help: "Such as disk1. The default is the first.", advanced: true}
+
   - name: rename
     title: Rename a VM
     playbook: vm/rename.yml
@@ -181,6 +228,20 @@ verbs:
     questions:
       - {name: vms, title: VMs, type: vms, required: true}
       - {name: backup_timeout, title: Seconds to wait for the end, type: integer, default: 86400, advanced: true}
+  - name: delete_backups
+    title: Delete backups of a removed VM
+    playbook: vm/delete_backups.yml
+    play: Delete backups of a removed VM for good
+    needs: vms
+    help: They are gone for good. Their space is freed after the next nightly check.
+    page: recovery/backup
+    role: change
+    danger: true
+    done: "{of}: backups deleted"
+    changes: false
+    questions:
+      - {name: of, title: Name of the removed VM, required: true}
+      - {name: ids, title: IDs of the backups, required: true, help: As the list of such backups shows them.}
   - name: import
     title: Import a VM
     playbook: vm/import.yml
@@ -354,6 +415,22 @@ verbs:
       - *image
       - *pool
       - {name: id, title: ID, required: true, help: As the list of the trash shows it.}
+
+  - name: empty_trash
+    title: Empty the trash
+    playbook: empty_trash.yml
+    needs: vms
+    help: Deletes what some VMs have left there, what is old, or all of it, for good. What a clone still needs stays.
+    page: vms/trash
+    role: change
+    danger: true
+    done: "Trash: emptied"
+    changes: false
+    questions:
+      - {name: vms, title: Only of these VMs, help: Separate several names by commas. They may have been removed.}
+      - {name: older_than, title: Only what has been there for so many days, type: integer, default: 0}
+      - {name: everything, title: The whole trash, type: bool, default: false}
+      - {name: up_to, title: Spare what came after this time, help: "Such as 2026-12-24T18:00:00, in UTC.", advanced: true}
 
   - name: client
     title: Write the configuration of a storage client

@@ -1,10 +1,10 @@
 ---
-# ansible-playbook playbooks/vm/rollback.yml -e vm=... -e snapshot=...
+# ansible-playbook playbooks/vm/rollback.yml -e vm=... -e snapshot=... [-e memory=...]
 # Made by `make docs`; edit its entry in playbooks/vars/verbs.yml, or its function in plugins/module_utils/verbs/.
 - name: Get the state of the nodes
   ansible.builtin.import_playbook: ../steps/ask.yml
   vars:
-    _verb: one_snapshot
+    _verb: rollback
     need_images: "{{ storage_pools | default(none) is mapping }}"
     need_lock: false # The VM is claimed instead.
     need_pacemaker: "{{ ha_enabled | default(true) }}"
@@ -20,6 +20,7 @@
           answers:
             vm: "{{ vm | default('') }}"
             snapshot: "{{ snapshot | default('') }}"
+            memory: "{{ memory | default('') }}"
             shutdown_timeout: "{{ [vm] | cairn.hci.shutdown_timeout(hostvars) }}"
           nodes: "{{ groups['nodes'] }}"
           storage_vms: "{{ groups['storage_vms'] | default([]) }}"

@@ -30,8 +30,8 @@ from ..plugin_utils.vm.steps import Steps, limited, without
 OLD = {"vm_from", "vm_images", "vm_reuse_disks"}
 # Two VMs can't share them.
 UNIQUE = ("address", "floating", "gateway", "mac")
-# With the labels, a copy could push the original's partners off their nodes.
-OWN = ("ansible_host", "vm_pci_devices", "vm_usb_devices", "vm_apart", "vm_together")
+# With the labels, a copy could push the original's partners off their nodes. Nobody has asked to protect it.
+OWN = ("ansible_host", "vm_pci_devices", "vm_usb_devices", "vm_apart", "vm_together", "vm_protected")
 # For PRIVATE: what a playbook prints is in logs and in the console's history.
 INSTEAD = "not shown, because it may contain passwords: copy it from the old inventory"
 
@@ -124,7 +124,7 @@ class Dumper(yaml.SafeDumper):
         """Tag what would be a template."""
         if re.search(r"\{[{%#]|\A#jinja2:", text):
             return self.represent_scalar("!unsafe", text, style='"')
-        return self.represent_str(text)
+        return self.represent_scalar("tag:yaml.org,2002:str", text, style=None if text.isprintable() else '"')
 
 
 Dumper.add_representer(str, Dumper.represent_text)
@@ -146,18 +146,7 @@ def removal_problem(images: Sequence[Mapping[str, Any]]) -> str:
             f"{', '.join(restored)} can't be removed with its disks while they are still being copied from a backup; "
             "wait until that is done, or keep the disks and move them to the trash later."
         )
-    clones = {
-        clone: str(image["name"]).rpartition(".")[0]
-        for image in images
-        for snapshot in (image.get("children") or {}).values()
-        for clone in snapshot
-    }
-    if not clones:
-        return ""
-    return (
-        f"{', '.join(sorted(set(clones.values())))} can't be removed while these clones need its data: "
-        f"{', '.join(sorted(clones))}; remove them first, or run 'rbd flatten' for each of them on a monitor."
-    )
+    return ""
 
 
 def shutdown_timeout(names: Iterable[str], hostvars: Mapping[str, Object]) -> int:

@@ -12,7 +12,22 @@ from typing import Annotated
 import typer
 
 from cairn import __version__
-from cairn.cli import alerts, changes, clusters, images, login, network, node, trash, verbs, vm, vmware
+from cairn.cli import (
+    alerts,
+    backups,
+    changes,
+    clusters,
+    groups,
+    images,
+    login,
+    network,
+    node,
+    trash,
+    verbs,
+    vm,
+    vmware,
+    wanted,
+)
 from cairn.cli.audit import audit
 from cairn.cli.bootstrap import bootstrap
 from cairn.cli.command import explain
@@ -49,13 +64,16 @@ def build(words: list[str]) -> typer.Typer:
     app.command()(bootstrap)
     login.add_to(app)
     app.add_typer(vm.app, name="vm")
+    app.add_typer(groups.app, name="group")
     app.add_typer(vmware.app, name="vmware")
     app.add_typer(images.app, name="image")
+    app.add_typer(backups.app, name="backup")
     app.add_typer(trash.app, name="trash")
     app.add_typer(node.app, name="node")
     app.add_typer(network.app, name="network")
     node.add_to(app)
     changes.add_to(app)
+    wanted.add_to(app)
     app.command()(audit)
     app.add_typer(alerts.app, name="alerts")
     app.add_typer(clusters.app, name="cluster")

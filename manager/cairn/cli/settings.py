@@ -37,6 +37,13 @@ def read(settings: list[str]) -> dict[str, Any]:
 
 
 def _value(name: str, text: str) -> Any:
+    if name == "vm_notes":  # Prose is rarely valid YAML.
+        return text or None
+    return parse(name, text)
+
+
+def parse(name: str, text: str) -> Any:
+    """Return the value of a setting, or of a file."""
     try:
         check_yaml(yaml.parse(text, Loader))
         value = yaml.load(text, Loader)

@@ -6,7 +6,24 @@ inventory's variables.
 
 from __future__ import annotations
 
-from cairn.models import changes, clusters, hardware, history, images, networks, people, problems, runs, state
+from cairn.models import (
+    backups,
+    changes,
+    clusters,
+    hardware,
+    history,
+    images,
+    networks,
+    people,
+    problems,
+    runs,
+    state,
+    wanted,
+)
+
+FileEntry = backups.FileEntry
+FileList = backups.FileList
+FormerVm = backups.FormerVm
 
 Acceptance = changes.Acceptance
 Change = changes.Change
@@ -132,3 +149,12 @@ StoredImage = state.StoredImage
 Vm = state.Vm
 VmDetails = state.VmDetails
 VmState = state.VmState
+
+Difference = wanted.Difference
+Fate = wanted.Fate
+NetworkWish = wanted.NetworkWish
+Outcome = wanted.Outcome
+VmWish = wanted.VmWish
+Wanted = wanted.Wanted
+WantedNetwork = wanted.WantedNetwork
+WantedVm = wanted.WantedVm

@@ -15,7 +15,8 @@ from typing import Any
 from ansible.module_utils.common.text.formatters import bytes_to_human
 
 from ...module_utils.base.resource import Object
-from .run import Run
+from ...module_utils.cluster.operations import labels
+from .run import Run, is_true
 from .start import refuse_without_ceph
 
 NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
@@ -51,6 +52,18 @@ export = _given(
     "vm",
     "to",
 )
+
+
+def _check_not_protected(run: Run, vm: str, what: str) -> None:
+    """The nodes refuse it, too, once a run has told them."""
+    if is_true(run.of(vm, "vm_protected")):
+        run.refuse("protected", labels.refusal(vm, what), vm, "vm_protected")
+
+
+def rollback(run: Run) -> None:
+    """Check that a snapshot is given, of a VM that is not protected."""
+    one_snapshot(run)
+    _check_not_protected(run, run.text("vm"), labels.ROLLED_BACK)
 
 
 def second_cluster(run: Run) -> None:
@@ -100,6 +113,14 @@ def _check_not_absent(run: Run, name: str) -> None:
         )
 
 
+def make_image(run: Run) -> None:
+    """Refuse the name of an entry of vm_images, which would hide the new image."""
+    _given("Give the VM and a name for its image, such as -e vm=web1 -e image=web.", "vm", "image")(run)
+    hosts, image = [run.text("vm"), *run.group("vms")[:1], *run.group("nodes")[:1]], run.text("image")
+    if any(image in (run.of(host, "vm_images") or {}) for host in hosts):
+        run.refuse("name_taken", f"There is an image {image} in vm_images; choose another name.", field="image")
+
+
 def clone(run: Run) -> Object:
     """Return the `name` of the new VM, and whether it is `known` to the inventory."""
     vm = run.text("vm")
@@ -144,6 +165,7 @@ def restore(run: Run) -> Object:
         text = "there are no backups; set backup_repository and backup_password, and run site.yml."
         run.refuse("no_backups", f"Nothing was changed, because {text}", field="backup_repository")
     _check_not_absent(run, name)
+    _check_not_protected(run, over, labels.REPLACED)
     return {"vm": vm, "name": name, "known": known, "connected": connected}
 
 

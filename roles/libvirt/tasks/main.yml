@@ -59,7 +59,7 @@
   # In check mode, the unit may not be installed yet.
   failed_when: _libvirt_guests is failed and not ansible_check_mode
 
-- name: Finish interrupted work on VMs by a timer
+- name: Finish interrupted work on VMs, and empty the trash, by timers
   ansible.builtin.import_tasks: settle.yml
 
 - name: Protect VMs on bridges

@@ -27,9 +27,12 @@ TENANTS = {
     "vm_image",
     "vm_memory",
     "vm_memory_max",
+    "vm_notes",
     "vm_power",
+    "vm_protected",
     "vm_restart",
     "vm_ssh_keys",
+    "vm_tags",
     "vm_user",
     "vm_user_data",
     "vm_vcpus",
@@ -91,6 +94,8 @@ def check_edits(users: Users, user: User, edits: Iterable[Edit]) -> None:
 
 def _check_tenants_edit(users: Users, user: User, edit: Edit) -> None:
     """Refuse what reaches beyond a tenant's VMs."""
+    if edit.regroups:  # Groups decide whose a VM is, and which quota it counts for.
+        raise Forbidden("Only users with rights for the whole cluster may change groups. You can use tags instead.")
     name = edit.new_name or edit.host
     if (edit.new or edit.new_name) and not _has_own_disks(user, name) and users.has_remains(name):
         raise Forbidden(f"There was another {name}, whose disks may still be there. Choose another name.")

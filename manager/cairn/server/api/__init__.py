@@ -8,6 +8,7 @@ from cairn.models import Problems
 from cairn.server.api import (
     alerts,
     audit,
+    backups,
     clusters,
     guests,
     inventory,
@@ -19,6 +20,7 @@ from cairn.server.api import (
     runs,
     shells,
     streams,
+    wanted,
 )
 
 ERRORS = {
@@ -37,3 +39,5 @@ router = APIRouter(
 )
 for part in (live, nodes, shells, alerts, inventory, guests, networks, quotas, runs, streams, people, audit, clusters):
     router.include_router(part.router)
+router.include_router(wanted.router)
+router.include_router(backups.router)

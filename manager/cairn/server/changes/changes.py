@@ -22,7 +22,7 @@ from cairn.server.changes.commits import Commits
 from cairn.server.changes.drafts import Drafts
 from cairn.server.changes.effects import recorded
 from cairn.server.changes.leftovers import Leftovers
-from cairn.server.changes.reach import asked_in, reach_in
+from cairn.server.changes.reach import asked_in, reach_in, spares_links
 from cairn.server.changes.withdrawals import Withdrawals
 from cairn.server.inventory.declared import first_cd
 from cairn.server.inventory.findings import Quoted
@@ -125,7 +125,7 @@ class Changes:
     def let_go(self, vm: str, user: User) -> None:
         """Remove the lines of a VM that has moved to another cluster."""
         edit = Edit(host=vm, remove=True, settings={"vm_delete_disks": False})
-        record = self.drafts.edit([edit], user, f"{vm}: moved to another cluster")
+        record = self.drafts.edit([edit], user, f"{vm}: moved to another cluster", moved=True)
         self.apply(self.history.save(record.model_copy(update={"moved": True})).id, user)
 
     def _how(self, record: Record) -> tuple[str, dict[str, Any], dict[str, Any]]:
@@ -136,18 +136,24 @@ class Changes:
             about["tags"] = [*about["tags"], "monitoring", "manager"]
         if verb in ("site", "rename"):
             about["reach"] = reach_in(self.inventory, record)
-        variables = sorted({name for edit in record.edits for name in edit.settings})
-        if record.of_vms or verb == "rename" or (variables == ["vm_images"] and not record.pushed):
+        variables = sorted({name for edit in record.edits for name in edit.settings} | {*record.implied})
+        leftovers = progress.carried(record.carried, playbook=False) != record.carried
+        if record.labelled is not None:
+            about["edited"] = Edited(record.base, variables, labelled=record.labelled)
+        elif spares_links(record, declared(record.base), declared(about["commit"])):
+            leftovers = leftovers or bool(record.finishes)
+            about["edited"] = Edited(record.base, variables, following=about["reach"].vms, leftovers=leftovers)
+        elif record.of_vms or verb == "rename" or (variables == ["vm_images"] and not record.pushed):
             images = (image.partition("/") for image in record.restores)
             restored = [{"pool": pool, "name": name, "id": ""} for pool, _slash, name in images]
-            about["edited"] = Edited(record.base, variables, restored)
+            about["edited"] = Edited(record.base, variables, restored, leftovers=leftovers)
         return verb, answers, about
 
     def _check(self, record: Record, user: User) -> Record:
         """Save a change, and begin to predict it."""
         others = {"finishes": self.leftovers.finished_by(record), "carried": self.leftovers.carried(record)}
         record = self.history.save(record.model_copy(update=others))
-        if progress.how(record)[0] == "power" or record.problems:
+        if progress.is_plain(record) or record.problems:
             return record
         verb, answers, about = self._how(record)
         check = self.runs.start(verb, answers, user, **about, check=True)
@@ -249,6 +255,8 @@ class Changes:
         """Return what somebody agrees to who applies a change now."""
         if last and last.touched and any(edit.new_name for edit in record.edits):
             return None  # Neither name shows what is left of it.
+        if record.labelled is not None:
+            return Foreseen(effects=[])
         others = record.carried if check else self.leftovers.carried(record)
         effects = [*progress.carried(others, playbook=not (check and check.direct)), *record.unforeseen]
         if check and check.state == RunState.DONE:

@@ -6,6 +6,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.plugin_utils.common.schema import some
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.labels import TAG
+from ansible_collections.cairn.hci.plugins.plugin_utils.vm.labels import VARIABLES as LABELS
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.positions import disk_names
 
 from cairn.models import Edit, Effect, EffectCode, Restart
@@ -30,9 +32,13 @@ def title_of(edits: Sequence[Edit], before: Declared, after: Declared, there: Se
             old = {"ceph_pools": before.specs["ceph_pools"]["default"]} | old
         new = {**new, **_refused(edit, after)}
         known = [disk for vm, _dot, disk in (image.rpartition(".") for image in there) if vm == edit.host]
-        what = _describe(edit, old, new, "node" if edit.host in after.nodes else "VM", known)
+        what = _describe(edit, old, new, _kind(edit, after), known)
         found.setdefault(what, []).append(edit.host)
     return "; ".join(f"{some(hosts)}: {what}" for what, hosts in found.items())
+
+
+def _kind(edit: Edit, after: Declared) -> str:
+    return "group" if edit.whole_group else "node" if edit.host in after.nodes else "VM"
 
 
 def coming_back(title: str) -> str:
@@ -57,7 +63,8 @@ def _describe(edit: Edit, before: Mapping[str, Any], after: Mapping[str, Any], k
         return "removed"
     if "vm_disks" in edit.settings and not edit.whole_group:
         before, after = ({**values, "vm_disks": disks_of(values)} for values in (before, after))
-    parts = (phrase(name, before.get(name), after.get(name), known) for name in edit.settings)
+    parts = [phrase(name, before.get(name), after.get(name), known) for name in edit.settings]
+    parts += [f"{word} {some(groups)}" for word, groups in (("joins", edit.join), ("leaves", edit.leave)) if groups]
     # Two secrets look alike.
     hidden = [_word(name) for name in edit.settings if HIDDEN in str(after.get(name))]
     return some([part for part in parts if part] or hidden) or "unchanged"
@@ -71,8 +78,8 @@ def phrase(name: str, old: Any, new: Any, known: Sequence[str] = ()) -> str:
     """Return how a setting changes; empty if it doesn't. `known` are disks that exist already."""
     if old == new:
         return ""
-    if name == "vm_power":
-        return POWER.get(new, str(new))
+    if name == "vm_power" or name in LABELS:
+        return _label(name, old, new) if name in LABELS else POWER.get(new, str(new))
     if name == "vm_disks" and isinstance(old, list) and isinstance(new, list):
         return some(list(_disks(old, new, known))) or "disks"
     if name in ENTRIES and isinstance(old or {}, dict) and isinstance(new or {}, dict):
@@ -80,6 +87,17 @@ def phrase(name: str, old: Any, new: Any, known: Sequence[str] = ()) -> str:
     if any(isinstance(value, list | dict) or value == HIDDEN for value in (old, new)):
         return _word(name)
     return f"{_word(name)} {arrow(old, new)}"
+
+
+def _label(name: str, old: Any, new: Any) -> str:
+    """Return how tags, notes or protection change. Notes are too long for a title."""
+    if name == "vm_protected":
+        return "protected" if new else "no longer protected"
+    if name == "vm_notes":
+        return "notes changed" if new else "notes removed"
+    had, has = ({*map(str, tags)} if isinstance(tags, list) else set() for tags in (old, new))
+    parts = {"tagged": sorted(has - had), "untagged": sorted(had - has)}
+    return ", ".join(f"{word} {some(filter(TAG.fullmatch, tags))}" for word, tags in parts.items() if tags) or "tags"
 
 
 def _disks(old: Sequence[Mapping[str, Any]], new: Sequence[Mapping[str, Any]], known: Sequence[str]) -> Iterable[str]:

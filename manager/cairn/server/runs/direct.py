@@ -18,19 +18,31 @@ from ansible_collections.cairn.hci.plugins.plugin_utils.internals.tasks import u
 from ansible_collections.cairn.hci.plugins.plugin_utils.runs import library
 
 from cairn.private import write_private
-from cairn.server.runs import change, verbs
+from cairn.server.runs import change, rules, verbs
 from cairn.server.runs.folder import Folder
 from cairn.server.runs.shortcut import Shortcut
-from cairn.server.runs.task import Failed, Task, Uncertain
+from cairn.server.runs.task import Failed, Later, Task, Uncertain
 
 # All that is slow to load is loaded before a task needs it.
-ENTRIES = [library.entry_of(name) for name in (*change.MODULES, *verbs.MODULES)]
+ENTRIES = [library.entry_of(name) for name in (*change.MODULES, *rules.MODULES, *verbs.MODULES)]
+UNLABELLED = "No node answers with the manager's release; bring one back or run site.yml, and apply this again."
+
+
+def note_labels(task: Task) -> None:
+    """Write labels to the records of VMs, with one call. A playbook could do no more than that node."""
+    if task.order.labels:
+        try:
+            task.perform("Label the VMs", task.order.logins, [library.step("vm_labels", {"vms": task.order.labels})])
+        except Uncertain:
+            raise task.refuse(UNLABELLED) from None
 
 
 def work(task: Task) -> int:
     """Do a task, and return its exit status. Raise Uncertain if it needs a playbook."""
     try:
-        if task.order.scope:
+        if task.order.scope and task.order.scope.only_labels:
+            note_labels(task)
+        elif task.order.scope:
             change.Change(task, task.order.scope).run()
         else:
             verbs.perform(task)
@@ -53,6 +65,8 @@ def main(order: Shortcut) -> None:
         status = work(task)
     except Uncertain as error:
         reason = str(error)
+        if isinstance(error, Later) and not (order.check or order.alone or task.recorder.changed):
+            task.recorder.folder.later.touch()
     except Exception:
         traceback.print_exc()  # Its message may quote a secret, so only the journal gets it.
         reason = "an unexpected error"
@@ -60,7 +74,8 @@ def main(order: Shortcut) -> None:
     if reason and not task.recorder.folder.stop.exists():
         if task.recorder.calling:
             task.recorder.folder.touched.touch()
-        print(f"Run {order.folder.name} needs its playbook: {reason}.", file=sys.stderr)
+        needs = "to wait for other runs" if task.recorder.folder.later.exists() else "its playbook"
+        print(f"Run {order.folder.name} needs {needs}: {reason}.", file=sys.stderr)
         write_private(task.recorder.folder.deferred, reason)
     else:
         task.recorder.progress.direct, task.recorder.progress.waits = True, ""

@@ -21,6 +21,7 @@ from cairn.server.audit import AuditLog
 from cairn.server.background import Background
 from cairn.server.inventory.findings import Quoted
 from cairn.server.inventory.git import GitError
+from cairn.server.inventory.protection import OVERWRITING, check_overwriting
 from cairn.server.inventory.withdrawal import without
 from cairn.server.runs import upkeep
 from cairn.server.runs.active import Active
@@ -73,7 +74,7 @@ class About(TypedDict, total=False):
     about: list[str]  # the VMs and nodes that it concerns; by default, those that the answers name
     tags: list[str]  # only these parts of the playbook
     upkeep: bool  # it changes neither nodes nor VMs
-    edited: Edited  # it only concerns VMs, whose steps may need no playbook
+    edited: Edited  # it only concerns VMs or their networks, whose steps may need no playbook
     foreseen: Foreseen  # it is refused if it would do more than this
     reach: Reach  # what its playbook may do to VMs; by default, all that the inventory says
 
@@ -120,6 +121,8 @@ class Runs(Background):
     def start(self, verb: str, answers: dict[str, Any], user: User, **about: Unpack[About]) -> Run:
         """Start a run, or queue it. Raise Refused if an answer is wrong."""
         chosen, variables = self.catalogue.verb(verb), self.catalogue.answers(verb, answers)
+        if verb in OVERWRITING:
+            check_overwriting(self.inventory.declared(), verb, variables)
         hidden = {question.name for question in chosen.questions if question.type == "secret"}
         now, check = datetime.now(UTC), about.get("check", False)
         run = Run(
@@ -167,6 +170,10 @@ class Runs(Background):
             found = self._past.get(identity) if not active else active.folder.run()
             # It may have left its work to a playbook just now.
             return without_logins(active.run) if active and active.is_queued() else found
+
+    def as_printed(self, identity: str) -> Run:
+        """Return a run that has ended, with the logins and queries of its URLs. Don't show it."""
+        return self._past.get(identity)
 
     def list(self, text: str = "", who: str = "", limit: int = 100) -> list[Run]:
         """Return the latest runs, the last one first: those of a user, and with a text in their title."""
@@ -268,8 +275,8 @@ class Runs(Background):
         """Return what a run would do of other changes, although its prediction hasn't said so."""
         if active.foreseen is None:
             return []
-        seen = {one.text for one in active.foreseen.effects}
-        return [one for one in self.carried(active.run.change, not active.calls) if one.text not in seen]
+        seen, wide = {one.text for one in active.foreseen.effects}, active.writes_rules or not active.calls
+        return [one for one in self.carried(active.run.change, wide) if one.text not in seen]
 
     def _play(self, active: Active) -> None:
         """Start the playbook of a run, unless it has just turned out to need one."""
@@ -302,7 +309,7 @@ class Runs(Background):
         shortcut = active.shortcut(self.inventory, self.login, silent=self.silent(), resting=self.resting())
         shortcut.as_of, shortcut.changed_at = as_of, self._changed_at
         shortcut.upkeep = any(one.run.upkeep and not one.is_queued() for one in self._active.values())
-        if active.scope and active.scope.vms and not active.run.check:
+        if active.scope and active.needs_upkeep:
             self._upkeep.add(active.scope.new)
         active.folder.begin()
         try:
@@ -378,7 +385,7 @@ class Runs(Background):
             self._changed_at = time.time()
         if run.upkeep and not run.change:
             self._upkeep.end(done=run.state == RunState.DONE)
-        elif active.calls and active.scope and active.scope.vms and not run.check:
+        elif active.calls and active.needs_upkeep:
             self._upkeep.add(())
         self._settle(run)
         if not run.check:

@@ -26,6 +26,7 @@ SELF_CONTAINED = {
     *("vm_priority", "vm_prefer", "vm_apart", "vm_apart_by", "vm_together", "vm_affinity_strict", "vm_start_after"),
     *("vm_guest_shutdown", "vm_shutdown_timeout", "vm_restart", "vm_wait", "vm_delete_disks", "vm_reuse_disks"),
     *("vm_user", "vm_ssh_keys", "vm_user_data", "vm_snapshots", "vm_backup", "vm_backup_keep", "vm_backup_test"),
+    *("vm_tags", "vm_notes", "vm_protected"),
 }
 IMAGES = "vm_images"
 RESTORING = "Restore the disks from the trash"  # the title of a step
@@ -38,12 +39,18 @@ PAIRS = "/pairs"
 
 
 class Edited(NamedTuple):
-    """What a change of VMs was made from, and which variables it sets."""
+    """What a change of VMs or of their networks was made from, and which variables it sets."""
 
     base: str
     variables: list[str]
     # The images that come back from the trash first, each with `pool`, `name` and `id`.
     restored: Sequence[dict[str, str]] = ()
+    # If it changes nothing but labels: the VMs whose records get these.
+    labelled: list[str] | None = None
+    # Only for a change of isolated networks or security groups: the VMs whose own settings follow from it.
+    following: Sequence[str] | None = None
+    # The inventory has networks or rules of other changes, which have failed or were pushed.
+    leftovers: bool = False
 
 
 class Reach(NamedTuple):
@@ -75,6 +82,13 @@ class Scope(BaseModel):
     self_contained: bool  # it only sets such variables, of VMs that the inventory had
     ruled: bool  # one of the VMs is in an isolated network or has security groups, now or until now
     restored: list[dict[str, str]]
+    only_labels: bool = False  # it needs no plan, and nothing follows from it
+    networks: bool = False  # it changes isolated networks or security groups themselves
+
+    @property
+    def writes_rules(self) -> bool:
+        """Whether it writes the ports and rules of all VMs, for which it needs the whole inventory."""
+        return self.ruled and not self.self_contained
 
 
 class Shortcut(BaseModel):
@@ -93,13 +107,16 @@ class Shortcut(BaseModel):
     storage_vms: list[str]
     shutdown_timeout: int
     local_pools: list[str] = []
+    with_own_pools: list[str] = []  # the nodes that have volumes which not all nodes reach
     # Only for a change of the inventory.
     scope: Scope | None = None
     sources: Excerpt | list[str] = []
     before: Excerpt | list[str] = []  # the inventory without the change; only for a check, or if disks move
+    labels: list[dict[str, Any]] = []  # the options of the step vm_labels, if that is all
     foreseen: Foreseen | None = None
     facts: Path = Path()  # where the nodes' last answers are kept
     changed_at: float = 0  # when a playbook has last changed nodes
+    alone: bool = False  # it has waited for the runs that change nodes
     upkeep: bool = False  # whether the cluster's lock is that of a run that changes no VM
 
 
@@ -153,29 +170,39 @@ def related(declared: Declared, vms: Collection[str]) -> list[str]:
 
 
 def scope_of(about: Sequence[str], edited: Edited, before: Declared, after: Declared) -> Scope | None:
-    """Return what a change is about; None if it is more than some VMs, or than images."""
+    """Return what a change is about; None if it is more than some VMs, images, or the guests' networks."""
+    if edited.labelled is not None:
+        nothing: dict[str, Any] = {name: [] for name in ("new", "related", "powered", "images", "restored")}
+        return Scope(vms=edited.labelled, self_contained=True, ruled=False, only_labels=True, **nothing)
+    networks, about = edited.following is not None, about if edited.following is None else edited.following
     vms = [name for name in about if name in before.vms or name in after.vms]
     only_images = set(edited.variables) == {IMAGES} and not vms
-    if (len(vms) < len(about) or not about) and not only_images:
+    if (len(vms) < len(about) or not about) and not (only_images or networks):
         return None
     own = {*after.groups.get("manager", []), *after.groups.get("storage_vms", [])}
     if not ({"vm_ssh_keys", "vm_nics"}.isdisjoint(edited.variables) or own.isdisjoint(vms)):
         return None  # Only a whole run logs in to them, and tells the firewall their interfaces.
+    if networks and not own.isdisjoint(vms):
+        return None
     new = [name for name in vms if name not in before.vms]
-    return Scope(
+    found = Scope(
         vms=vms,
         new=new,
         related=related(before, vms),
         powered=vms if POWERING.intersection(edited.variables) else new,
         images=[name for name, image in after.images.items() if before.images.get(name) != image],
         self_contained=not new and bool(edited.variables) and SELF_CONTAINED.issuperset(edited.variables),
-        ruled=any(is_ruled(declared, name) for declared in (before, after) for name in vms),
+        ruled=networks or any(is_ruled(declared, name) for declared in (before, after) for name in vms),
         restored=list(edited.restored),
+        networks=networks,
     )
+    return None if found.writes_rules and edited.leftovers else found
 
 
 def shared_things(scope: Scope, after: Declared) -> tuple[frozenset[str], frozenset[str]]:
     """Return what a change makes beside its VMs, and what it needs to be finished."""
+    if scope.only_labels:
+        return frozenset(), frozenset()
     nics = [] if scope.self_contained else [nic for vm in scope.vms for nic in nics_of(after, vm)]
     pools = {ADDRESSES} if any(map(after.pool_of, nics)) else set()
     pools |= {PAIRS} if any(map(after.has_pair, scope.new)) else set()

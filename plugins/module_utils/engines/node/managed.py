@@ -85,6 +85,7 @@ SERVICES = (
     "cairn-stored.service",
     "cairn-syslog.service",
     "cairn-tpm.service",
+    "cairn-trash.timer",
     "chrony.service",
     "corosync.service",
     "etcd.service",
@@ -136,7 +137,7 @@ def leavings() -> Object:
         "uploads": UPLOADS.exists(),
         "ovn_databases": there and not left,
         "ovn_left": left,
-        "protected": _protected(),
+        "protected": protected(),
         "pool_addresses": _pool_addresses(),
     }
 
@@ -149,7 +150,7 @@ def _pool_addresses() -> Object:
         return {}
 
 
-def _protected() -> list[Object]:
+def protected() -> list[Object]:
     """The interfaces of VMs that this node's rules protect."""
     try:
         return list(json.loads(PROTECTED.read_bytes()))

@@ -210,6 +210,14 @@ def permitted(records: Callable[[str, str, tuple[str, ...]], dict[str, str]], na
     return newer or xml, cpu
 
 
+def resumed(connection: libvirt.virConnect, name: str) -> bool:
+    """Start a guest from the memory of the snapshot that it was just rolled back to, if there is any."""
+    try:
+        return bool(library("cluster.volumes.resuming").resume(connection, name))
+    except library("base.resource").ResourceError as error:
+        raise Failure(str(error)) from error
+
+
 def create(connection: libvirt.virConnect, name: str, xml: str, cpu: str) -> None:
     """Have libvirt start a guest."""
     if any(place in xml for place in processes.PLACES):
@@ -218,7 +226,8 @@ def create(connection: libvirt.virConnect, name: str, xml: str, cpu: str) -> Non
         xml = library("engines.libvirt.arrival").fitted(xml)
     common = with_cpu(xml, cpu)
     try:
-        connection.createXML(common)
+        if not resumed(connection, name):
+            connection.createXML(common)
     except libvirt.libvirtError:
         if common == xml:
             raise

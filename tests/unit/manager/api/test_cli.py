@@ -50,7 +50,17 @@ def cairn(server: Server, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsy
 def test_tables_for_people(cairn: Run) -> None:
     code, output, _errors = cairn("vm", "list")
     assert code == 0
-    assert output.splitlines()[0].split() == ["VM", "State", "Node", "CPUs", "Load", "Memory", "Address"]
+    assert output.splitlines()[0].split() == [
+        "VM",
+        "State",
+        "Node",
+        "CPUs",
+        "Load",
+        "Memory",
+        "Address",
+        "Groups",
+        "Tags",
+    ]
     assert [line.split()[0] for line in output.splitlines()[1:4]] == ["cairn", "ci1", "db1"]
     assert "\x1b" not in output
 
@@ -118,6 +128,18 @@ def test_the_trash(cairn: Run, monkeypatch: pytest.MonkeyPatch) -> None:
         (("delete", "ci9.disk0", "--id", "5e3a1f6b8b45", "--yes"), "5e3a1f6b8b45"),
     ):
         assert json.loads(cairn("trash", *words, "--json")[1])["answers"]["id"] == number
+
+
+def test_the_trash_is_emptied_as_far_as_the_question_says(cairn, monkeypatch):
+    disk = StoredImage(pool="vms", name="ci7.disk0", id="1", owner="ci7", trashed=datetime(2026, 3, 1, tzinfo=UTC))
+    monkeypatch.setattr(Cairn, "stored_images", lambda _cairn: [disk])
+    assert "or else --all" in cairn("trash", "empty", "--yes")[2]
+    assert "has nothing of that" in cairn("trash", "empty", "web1")[2]
+    monkeypatch.setattr(sys, "stdin", io.StringIO("y\n"))
+    code, output, said = cairn("trash", "empty", "ci7", "--json")
+    answers = json.loads(output)["answers"]
+    assert (code, "vms/ci7.disk0" in said) == (0, True)
+    assert (answers["vms"], answers["up_to"]) == ("ci7", "2026-03-01T00:00:00+00:00")
 
 
 def test_the_trash_has_an_image_as_soon_as_the_command_ends(cairn, monkeypatch):

@@ -10,6 +10,9 @@ from typing import Any
 
 from ansible_collections.cairn.hci.plugins.filter.vms import inventory_lines
 from ansible_collections.cairn.hci.plugins.module_utils.base.units import format_size, parse_size
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.names import made_name
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.trash.emptying import latest
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.verb import names_in
 from ansible_collections.cairn.hci.plugins.plugin_utils.vm.positions import disk_names
 from cairn.models import Backup, Disk, Effect, Nic, Node, NodeState, Problem, Run, Snapshot, StoredImage, Vm, VmState
 from cairn.server.inventory import Inventory
@@ -174,7 +177,9 @@ class Nodes:
         now = datetime.now(UTC)
         name, reason = run.answers.get("snapshot") or f"{now:%Y%m%d-%H%M%S}", run.answers.get("reason", "")
         for vm in run.answers["vms"]:
-            self.cluster.saved(vm).snapshots.append(Snapshot(name=name, at=now, by=run.author, reason=reason))
+            self.cluster.saved(vm).snapshots.append(
+                Snapshot(name=name, at=now, by=run.author, reason=reason, memory=run.answers.get("memory", False))
+            )
         self.cluster.change()
 
     def do_remove_snapshot(self, run: Run) -> None:
@@ -182,11 +187,20 @@ class Nodes:
         saved.snapshots = [one for one in saved.snapshots if one.name != run.answers["snapshot"]]
         self.cluster.change()
 
+    def do_make_image(self, run: Run) -> None:
+        name, own = run.answers["image"], {"id": secrets.token_hex(6), "size": 20 * GIB}
+        image = StoredImage(pool="vms", name=made_name(name), kind="image", owner=name, **own)
+        self.cluster.unused = [*self.cluster.unused, image]
+        self.cluster.change()
+
     def do_backup(self, run: Run) -> None:
         now = datetime.now(UTC)
         for vm in run.answers["vms"]:
             self.cluster.saved(vm).backups.append(Backup(id=secrets.token_hex(4), at=now, new=GIB, size=20 * GIB))
         self._update(run.answers["vms"], lambda _vm: {"backup": now})
+
+    def do_delete_backups(self, run: Run) -> None:
+        self.cluster.deleted_backups += run.answers["ids"].split()
 
     def do_rollback(self, run: Run) -> None:
         vm, now = run.answers["vm"], datetime.now(UTC)
@@ -228,6 +242,16 @@ class Nodes:
 
     def do_delete_from_trash(self, run: Run) -> None:
         self.cluster.unused = [one for one in self.cluster.unused if one.id != run.answers["id"]]
+        self.cluster.change()
+
+    def do_empty_trash(self, run: Run) -> None:
+        vms, limit = (
+            names_in(run.answers.get("vms", "")),
+            latest(run.answers.get("older_than", 0), run.answers.get("up_to", "")),
+        )
+        own = [one for one in self.cluster.unused if one.trashed and one.trashed <= limit]
+        doomed = [one for one in own if not vms or one.owner in vms]
+        self.cluster.unused = [one for one in self.cluster.unused if one not in doomed]
         self.cluster.change()
 
     # -- small steps

@@ -12,6 +12,7 @@ from fastapi import APIRouter
 from fastapi.responses import Response
 
 from cairn.models import Backup, Saved, Snapshot
+from cairn.server.backups.files import may_browse
 from cairn.server.web.live import part
 from cairn.server.web.pages.drawer import drawer
 from cairn.server.web.pages.vm import back_up
@@ -91,13 +92,12 @@ def points(view: View, name: str) -> dict[str, Any]:
 @router.get("/vms/{name}/saved")
 def show(view: Look, name: str, day: str = "") -> Response:
     """List all snapshots and backups, or those of one day, with what can be done with each."""
-    view.vm(name)
-    saved = view.parts.cluster.saved(name)
+    protected, saved = view.vm(name).protected, view.parts.cluster.saved(name)
     found: list[Snapshot | Backup] = [*saved.snapshots, *saved.backups]
     found.sort(key=lambda one: one.at, reverse=True)
     shown = [one for one in found if day in ("", str(view.clock.at(one.at).date()))]
     rows = [_row(view, name, one) for one in shown]
-    return drawer(view, "saved", name, name=name, rows=rows, more=len(found) - len(rows), day=day)
+    return drawer(view, "saved", name, name=name, rows=rows, more=len(found) - len(rows), day=day, protected=protected)
 
 
 def _row(view: View, name: str, one: Snapshot | Backup) -> dict[str, Any]:
@@ -106,13 +106,17 @@ def _row(view: View, name: str, one: Snapshot | Backup) -> dict[str, Any]:
         source, title = f"backup:{name}@{one.id}", "Backup"
         ways = {"Restore": view.way("restore_over", name, one.id)}
         about = f"{size(one.new)} new"
+        files = f"/vms/{name}/backups/{one.id}" if may_browse(view.parts, view.user, name, one.id) else ""
     else:
+        files = ""
         source, title = f"{name}@{one.name}", one.name
         ways = {
             "Roll back": view.way("rollback", name, one.name),
+            "Make an image": view.way("make_image", name, one.name) if view.whole else "",
             "Remove": view.way("remove_snapshot", name, one.name),
         }
         made = f"by {one.by}" if one.by else one.kind if one.kind not in NAMED else ""
-        about = ", ".join(part for part in (one.reason, made, "" if one.clean else "as after a power cut") if part)
+        state = "with memory" if one.memory else "" if one.clean else "as after a power cut"
+        about = ", ".join(part for part in (one.reason, made, state) if part)
     copy = f"/new?{urlencode({'source': source})}" if view.creates else ""
-    return {"at": one.at, "title": title, "about": about, "copy_from": copy, "ways": ways}
+    return {"at": one.at, "title": title, "about": about, "copy_from": copy, "files": files, "ways": ways}

@@ -5,11 +5,12 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Any
 
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.names import MEMORY, made_image
 from fastapi import APIRouter
 from fastapi.responses import Response
 
 from cairn.errors import Missing, Unavailable
-from cairn.models import Role
+from cairn.models import Role, StoredImage
 from cairn.server.access import verbs_for
 from cairn.server.guests import images
 from cairn.server.web import troubles
@@ -47,15 +48,40 @@ def confirm(view: Look, verb: str = "", image: str = "", identity: str = "") -> 
     return view.page("pages/storage.html", show="", drawer="drawers/stored.html", **context)
 
 
+@router.get("/storage/empty")
+def empty(view: Look, vm: str = "") -> Response:
+    """Ask for consent to delete what the trash has now: all of it, or the volumes of one VM."""
+    view.check(Role.CHANGE)
+    there = [one for one in view.parts.cluster.stored_images() if one.trashed]
+    found = [one for one in there if not vm or (one.kind, one.owner) == ("disk", vm)]
+    if not found:
+        raise Missing("The trash has nothing of that any more; look at the storage again.")
+    up_to = max(one.trashed for one in found if one.trashed).isoformat()
+    context = {"back": "/storage", "owner": vm, "doomed": found, "up_to": up_to}
+    if view.request.headers.get("hx-request"):
+        return view.page("drawers/empty.html", **context)
+    return view.page("pages/storage.html", show="", drawer="drawers/empty.html", **context)
+
+
+def _has_memory(view: View, image: StoredImage) -> bool:
+    """Whether a volume has the memory of snapshots that still exist."""
+    return image.name.endswith(f".{MEMORY}") and any(
+        one.memory for one in view.parts.cluster.saved(image.owner).snapshots
+    )
+
+
 @part("unused", every=2)
 def unused(view: View, show: str = "") -> dict[str, Any]:
     """Show the detached disks, the images and CDs, and the trash."""
     there = view.parts.cluster.stored_images()
     bases = [one for one in there if one.kind == "image" and not one.trashed]
+    days = [str(node.get("libvirt_trash_days")) for node in view.declared.nodes.values()]
     return {
-        "detached": [one for one in there if one.kind == "disk" and not one.trashed],
+        "expiry": min((int(one) for one in days if one.isdecimal() and int(one)), default=0),
+        "detached": [one for one in there if one.kind == "disk" and not (one.trashed or _has_memory(view, one))],
         "bases": bases,
         "current": {one.name for one in bases if images.is_current(view.parts, one.name)},
+        "made": {one.name for one in bases if made_image(one.name)},
         "named": {one.name: one.vms for one in images.images(view.parts)},
         "trash": [one for one in there if one.trashed],
         "vms": {vm.name for vm in view.state.vms},
