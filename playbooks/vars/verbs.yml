@@ -60,7 +60,7 @@ verbs:
       - {name: vms, title: VMs, type: vms, required: true}
       - {name: snapshot, title: Name, label: true, help: "The default is the present time, such as manual-2026-12-22-170500.", own: true}
       - {name: reason, title: Reason, help: Whoever finds the snapshot later will be grateful., own: true}
-      - name: memory
+      - name: with_memory
         title: With memory
         type: bool
         default: false
@@ -110,7 +110,7 @@ verbs:
     questions:
       - {name: vm, title: VM, type: vm, required: true}
       - {name: snapshot, title: Snapshot, type: snapshot, required: true, own: true}
-      - name: memory
+      - name: with_memory
         title: Go on from its memory, if it has any
         type: bool
         default: true

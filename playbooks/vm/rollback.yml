@@ -1,5 +1,5 @@
 ---
-# ansible-playbook playbooks/vm/rollback.yml -e vm=... -e snapshot=... [-e memory=...]
+# ansible-playbook playbooks/vm/rollback.yml -e vm=... -e snapshot=... [-e with_memory=...]
 # Made by `make docs`; edit its entry in playbooks/vars/verbs.yml, or its function in plugins/module_utils/verbs/.
 - name: Get the state of the nodes
   ansible.builtin.import_playbook: ../steps/ask.yml
@@ -20,7 +20,7 @@
           answers:
             vm: "{{ vm | default('') }}"
             snapshot: "{{ snapshot | default('') }}"
-            memory: "{{ memory | default('') }}"
+            with_memory: "{{ with_memory | default('') }}"
             shutdown_timeout: "{{ [vm] | cairn.hci.shutdown_timeout(hostvars) }}"
           nodes: "{{ groups['nodes'] }}"
           storage_vms: "{{ groups['storage_vms'] | default([]) }}"

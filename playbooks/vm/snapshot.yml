@@ -1,5 +1,5 @@
 ---
-# ansible-playbook playbooks/vm/snapshot.yml -e vms=... [-e snapshot=...] [-e reason=...] [-e memory=...]
+# ansible-playbook playbooks/vm/snapshot.yml -e vms=... [-e snapshot=...] [-e reason=...] [-e with_memory=...]
 # Made by `make docs`; edit its entry in playbooks/vars/verbs.yml, or its function in plugins/module_utils/verbs/.
 - name: Get the state of the nodes
   ansible.builtin.import_playbook: ../steps/ask.yml
@@ -21,6 +21,6 @@
             vms: "{{ _asked.vms_at[inventory_hostname] | default(vms | default([], true), true) }}"
             snapshot: "{{ snapshot | default('') }}"
             reason: "{{ reason | default('') }}"
-            memory: "{{ memory | default('') }}"
+            with_memory: "{{ with_memory | default('') }}"
           nodes: "{{ groups['nodes'] }}"
           storage_vms: "{{ groups['storage_vms'] | default([]) }}"

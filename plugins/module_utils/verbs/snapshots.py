@@ -42,11 +42,11 @@ def snapshot(
     vms: Annotated[list[str], "Separate several names by commas."],
     snapshot: Annotated[str, "The default is the present time."] = "",
     reason: Annotated[str, "For whoever finds the snapshot later."] = "",
-    memory: Annotated[bool, "Also save the memory. Each VM is paused meanwhile."] = False,
+    with_memory: Annotated[bool, "Also save the memory. Each VM is paused meanwhile."] = False,
 ) -> Answer:
     """Take a snapshot of all disks at one moment. The VMs keep running."""
     name = snapshot or time.strftime("manual-%Y-%m-%d-%H%M%S", time.gmtime())
-    own = {"name": name, "reason": reason or None, "memory": memory}
+    own = {"name": name, "reason": reason or None, "memory": with_memory}
     return _change(context, "present", [{"vm": vm} | own for vm in vms])
 
 
@@ -61,8 +61,8 @@ def rollback(
     context: Context,
     vm: str,
     snapshot: str,
-    memory: Annotated[bool, "Go on from the snapshot's memory, if it has any; that is the default."] = True,
+    with_memory: Annotated[bool, "Go on from the snapshot's memory, if it has any; that is the default."] = True,
     shutdown_timeout: Annotated[int, SHUTDOWN_HELP] = SHUTDOWN_TIMEOUT,
 ) -> Answer:
     """Shut a VM down, return its disks to a snapshot, and start it again. A new snapshot keeps the present state."""
-    return _change(context, "rolled_back", [{"vm": vm, "name": snapshot, "memory": memory}], shutdown_timeout)
+    return _change(context, "rolled_back", [{"vm": vm, "name": snapshot, "memory": with_memory}], shutdown_timeout)

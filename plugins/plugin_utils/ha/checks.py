@@ -325,11 +325,11 @@ def managed(inventory: Inventory) -> list[str]:
 
 
 def check_given_up(inventory: Inventory) -> Iterator[str]:
-    """Check that ha_enabled is not turned off while Pacemaker manages VMs."""
+    """Check that ha_enabled is not turned off while there are highly available VMs."""
     if members := managed(inventory):
         yield mistake(
             "ha_enabled",
-            f"ha_enabled is false, but Pacemaker manages VMs on {some(members)}; set vm_ha: false for the VMs "
+            f"ha_enabled is false, but the cluster keeps VMs running on {some(members)}; set vm_ha: false for the VMs "
             "instead, which releases them.",
         )
 

@@ -74,7 +74,7 @@ def reboot(run: Run) -> Object:
 
 
 def still_empty(run: Run) -> None:
-    """Check that a node has got no VM since its drain. With `may_stay`, only Pacemaker's VMs count."""
+    """Check that a node has got no VM since its drain. With `may_stay`, only highly available VMs count."""
     node, domains = run.text("inventory_hostname"), run.result("rolling_glance")["node"]["domains"]
     running = [one["name"] for one in domains if one["active"] and (one["transient"] or not run.flag("may_stay"))]
     if names := ", ".join(vm for vm in running if vm not in run.group("storage_vms") and not vm.startswith(PROOF)):

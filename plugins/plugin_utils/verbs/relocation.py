@@ -38,7 +38,7 @@ SECRET = "vm_user_data"
 OBSTACLES = {
     "vm_mirror": "use playbooks/vm/demote.yml, or set vm_mirror: false and run site.yml",
     "vm_answer_files": "remove them when the installation is over, and run site.yml",
-    "vm_node": "only Pacemaker's VMs move; remove it, and run site.yml",
+    "vm_node": "only highly available VMs move; remove it, and run site.yml",
 }
 
 
@@ -214,12 +214,12 @@ def _free_memory(run: Run, node: str) -> int:
 
 
 def receive_plan(run: Run) -> Object:
-    """Return the `nodes` that may take the VM, the best first, and the `step` that gives it to Pacemaker."""
+    """Return the `nodes` that may take the VM, the best first, and the `step` that registers it."""
     vm = run.asked["vm"]
     plan: Plan = plain(run.result("cairn_plan"))
     spec = next((one for one in plan["ha_vms"] if one["name"] == vm), None)
     if spec is None:
-        text = f"Nothing was changed: only Pacemaker's VMs can arrive; remove vm_node or vm_ha: false for {vm}."
+        text = f"Nothing was changed: only highly available VMs can arrive; remove vm_node or vm_ha: false for {vm}."
         run.refuse("not_protected", text, vm, "vm_ha")
         return {}
     nodes = [plan["holders"][vm]] if vm in plan["holders"] else plan["vms"][vm]["nodes"]

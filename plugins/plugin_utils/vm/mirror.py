@@ -72,7 +72,7 @@ def complete_mirror(inventory: Inventory, problems: Problems) -> None:
                 vm.name,
                 mistake(
                     "vm_mirror",
-                    "vm_mirror needs a VM that Pacemaker starts, which asks the other cluster first; remove vm_node, "
+                    "vm_mirror needs a highly available VM, whose start asks the other cluster first; remove vm_node, "
                     "vm_ha: false or ha_enabled: false.",
                 ),
             )

@@ -30,7 +30,7 @@ def half_changed(inventory: Inventory) -> dict[str, str]:
 
 
 def registered(inventory: Inventory) -> set[str]:
-    """The VMs that Pacemaker places, whether they run or not."""
+    """The highly available VMs, whether they run or not."""
     return {name for facts in answers(inventory) for name in facts.get("vm_macs") or ()}
 
 

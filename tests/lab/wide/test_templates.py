@@ -22,7 +22,7 @@ def test_a_counter_in_memory_returns_with_its_snapshot(play, machines):
     machines.await_ssh("web2")
     machines.run("web2", f"mkdir -p /tmp/remembered && mount -t tmpfs none /tmp/remembered && echo 1 > {COUNTER}")
     boot = machines.boot("web2")
-    play("vm/snapshot", vms="web2", snapshot="awake", memory=True)
+    play("vm/snapshot", vms="web2", snapshot="awake", with_memory=True)
     machines.run("web2", f"echo 2 > {COUNTER}")
     play("vm/rollback", vm="web2", snapshot="awake")
     machines.await_ssh("web2")

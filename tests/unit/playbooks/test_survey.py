@@ -73,5 +73,4 @@ def test_no_means_no(file: str, name: str, expression: str) -> None:
 def test_no_variable_is_a_switch_in_one_playbook_and_a_value_in_another() -> None:
     questions = [one for verb in VERBS for one in verb.get("questions", [])]
     switches = {one["name"] for one in questions if one.get("type") == "bool"}
-    # A size for an import, and a switch for snapshots, which refuse anything but true and false.
-    assert switches & {one["name"] for one in questions if one.get("type") != "bool"} == {"memory"}
+    assert not switches & {one["name"] for one in questions if one.get("type") != "bool"}

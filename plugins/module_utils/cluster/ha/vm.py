@@ -379,14 +379,15 @@ class Vms(Domains):
             start_after=tuple(sorted(set(spec["start_after"]))),
             **{field: spec[field] for field in ("priority", "apart_by", "affinity_strict", "guest_shutdown")},
         )
-        # A domain that runs on one node is adopted there.
-        vm = before or Record(wanted=now["power"] != "stopped", node=now.get("node") or "")
+        # A domain that runs already, as after a move from another cluster, is adopted on its node.
+        node = next(iter(self.places.running.get(name, ())), "")
+        vm = before or Record(wanted=bool(node), node=node)
         wanted = item["power"] != "stopped" if item["power"] else vm.wanted
         return vm._replace(
             terms=terms,
             wanted=wanted,
             # The disks of a running VM are where it runs, even if it has migrated since the plan was made.
-            pin=(now.get("node") or item["disks_on"]) if item.get("disks_on") else "",
+            pin=(node or item["disks_on"]) if item.get("disks_on") else "",
             # The pair may have changed since then, and copies.py keeps the record up to date.
             pair=(vm.pair or tuple(item["pair"])) if item.get("pair") else (),
             stale=vm.stale if item.get("pair") else "",

@@ -185,7 +185,7 @@ def end(store: Store, *done: Note) -> None:
 
 
 def count_start(store: Store, vm: str) -> str:
-    """Tell the work on a VM that Pacemaker starts it. Raise ResourceError if its disks are not whole.
+    """Tell the work on a VM that the cluster starts it. Raise ResourceError if its disks are not whole.
 
     Return the definition that the move of a disk has decided on, if the registry may not have it yet.
     """

@@ -158,7 +158,7 @@ def is_isolated(tree: ElementTree.Element) -> bool:
 
 def domains_in_files(root: Path = ROOT) -> list[Object]:
     """The domains defined in /etc/libvirt/qemu, and the active ones in /run/libvirt/qemu."""
-    # If both exist, the definition counts; domains managed by Pacemaker have none on the node.
+    # If both exist, the definition counts; highly available VMs have none on the node.
     places = ("run/libvirt/qemu", "etc/libvirt/qemu")
     files = {path.name: path for place in places for path in (root / place).glob("*.xml")}
     found = []

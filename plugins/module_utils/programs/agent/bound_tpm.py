@@ -22,7 +22,7 @@ from ...base.basics import say
 from ...engines.pools.places import needed
 from . import tpm
 
-# The domains that Pacemaker starts have no file here.
+# Highly available VMs have no file here.
 DEFINITIONS = Path("/etc/libvirt/qemu")
 PROCESSES = Path("/run/libvirt/qemu")
 LOOK_SECONDS = 1

@@ -79,7 +79,7 @@ def cutting_off(process: int) -> str:
 
 
 def refusal(vm: str, xml: str) -> str:
-    """Acquire the volumes of a VM that Pacemaker starts. Return why it can't start here; empty if it can."""
+    """Acquire the volumes of a highly available VM. Return why it can't start here; empty if it can."""
     deadline = time.monotonic() + RELEASE_SECONDS
     try:
         volumes = volumes_of(xml)

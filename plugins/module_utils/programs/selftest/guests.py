@@ -221,7 +221,7 @@ class Guests:
         return self.agent(name)
 
     def registered(self) -> dict[str, bool]:
-        """Return the VMs that Pacemaker manages, each with whether it has our mark."""
+        """Return the highly available VMs, each with whether it has our mark."""
         texts = registry.read(self.finder.store)[0]
         uuids = {name: text.partition("<uuid>")[2].partition("<")[0] for name, text in texts.items()}
         return {name: mark.is_guest(name, identity) for name, identity in uuids.items()}

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What both ways of moving a disk have in common: the note, the definition that names the disk, and both volumes.
 
-One write decides a move. For a VM of one node, it is that of its definition. For one that Pacemaker may start
+One write decides a move. For a VM of one node, it is that of its definition. For one that the cluster may start
 anywhere, it is `decided` in the note: a start that comes first counts itself there and so ends the move, and one
 that comes later takes the note's definition.
 

@@ -59,14 +59,14 @@ def _from_here(step: Object, vm: str, power: str) -> Object:
 
 
 def install(store: Store, move: Move) -> Move:
-    """Give a VM that has been taken to Pacemaker, which finds it running, or else starts it from its disks."""
+    """Give a VM that has been taken to the cluster, which finds it running, or else starts it from its disks."""
     vm = move.vm
     with claim({vm: Operation.CHANGE}):
         move = custody.read(store, IN + vm) or move
         if move.stage != Stage.TAKEN:
             return move
         power = "running"
-        # Once Pacemaker knows the VM, it may have started it, and the copy is out of date.
+        # Once the cluster knows the VM, it may have started it, and the copy is out of date.
         if not is_managed(vm) and (connection := reach(move.target)):
             with closing(connection), explained(vm):
                 if (domain := resume(connection, vm)) and domain.state()[0] == binding().VIR_DOMAIN_PAUSED:

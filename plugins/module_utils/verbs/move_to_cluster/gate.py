@@ -160,7 +160,7 @@ class Gate:
 
 
 def receive(storage: Storage, vm: str, identity: str) -> None:
-    """Put the port into the record of a copy, wait for the source, and give the VM to Pacemaker."""
+    """Put the port into the record of a copy, wait for the source, and make the VM highly available."""
     store = storage.store(home_pool())
     with listener() as port:
         move = custody.announce(store, vm, identity, port.getsockname()[1])

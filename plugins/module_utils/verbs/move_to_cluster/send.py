@@ -217,7 +217,7 @@ class Source:
 
 
 def forget(store: Store, vms: list[str], *, check_mode: bool) -> bool:
-    """Free the names of VMs that have left. While Pacemaker could start one, its record must stay."""
+    """Free the names of VMs that have left. While a node could start one, its record must stay."""
     left = [vm for vm, move in custody.summary(store).items() if vm in vms and move["stage"] == Stage.LEFT]
     free = set(left) - store.get(registry.OBJECT, left).keys() if left else set()
     for vm in () if check_mode else free:

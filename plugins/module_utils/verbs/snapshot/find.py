@@ -54,7 +54,7 @@ class FoundVm:
 
     `text` is its definition, `images` are the volumes that it writes to (`pool/name`, the first one has the records
     of its snapshots), `local` its writable disks that are in no pool. `node` runs it (None: it is off), `domain` is
-    libvirt's (None also if the node's libvirt does not answer). `managed`: Pacemaker decides where it runs.
+    libvirt's (None also if the node's libvirt does not answer). `managed`: the cluster decides where it runs.
     """
 
     name: str
@@ -98,7 +98,7 @@ def disk_of(vm: str, path: str) -> str:
 class VmFinder:
     """Finds VMs by name. Use it as a context manager.
 
-    `pool` has the registry of the VMs that Pacemaker manages. The others are domains of one of `nodes`; without nodes,
+    `pool` has the registry of the highly available VMs. The others are domains of one of `nodes`; without nodes,
     only this node is asked.
     """
 
@@ -168,7 +168,7 @@ class VmFinder:
         return self._registered().keys() | self._domains(self._homes()[1]).keys()
 
     def _homes(self) -> tuple[dict[str, str | None], set[str]]:
-        """Return the node of each VM that Pacemaker manages, and the nodes that are online."""
+        """Return the node of each highly available VM, and the nodes that are online."""
         try:
             state = read_state()
         except NotInstalled:
@@ -234,7 +234,7 @@ class VmFinder:
         return self._domains(self._homes()[1]).get(name, {})
 
     def _registered(self) -> dict[str, str]:
-        """Return the definitions of the VMs that Pacemaker manages."""
+        """Return the definitions of the highly available VMs."""
         if self.pool not in self.storage.names:
             return {}
         return registry.read(self.store)[0]

@@ -66,7 +66,7 @@ def return_image(storage: Storage, path: str, snapshot: str) -> None:
 
 
 def turn(params: Object, powers: dict[str, str], since: float = 0) -> None:
-    """Start or stop claimed VMs, through Pacemaker if it manages them.
+    """Start or stop claimed VMs, highly available or not.
 
     What was switched off `since` a time stays off; by default, since they were claimed.
     """
@@ -88,7 +88,7 @@ def settle(finder: VmFinder, note: work.Note) -> None:
     """Give a VM its power back whose disks are whole: nothing was done to them yet, or all."""
     params = {"uri": OWN, "nodes": sorted(finder.nodes), "storage_vms": [], "shutdown_timeout": SHUTDOWN_TIMEOUT}
     if note.details["power"] != "stopped":
-        # The note stays while Pacemaker, or the node of a bound VM, doesn't answer.
+        # The note stays while the cluster, or the node of a bound VM, doesn't answer.
         finder.get(note.vm)
         # A start that fails is named as such, and the note must not hold back its remedy.
         with suppress(ResourceError):

@@ -48,7 +48,7 @@ class Users:
 
 
 def find_users(storage: Storage, nodes: Sequence[str]) -> Users:
-    """Read Pacemaker's VMs, and the domains of these nodes; by default, of all in the cluster."""
+    """Read the cluster's VMs, and the domains of these nodes; by default, of all in the cluster."""
     pool, members = cluster_settings(storage.connection.homes())
     users = Users()
     with VmFinder(storage, pool, nodes or members) as finder:

@@ -178,7 +178,7 @@ class Nodes:
         name, reason = run.answers.get("snapshot") or f"{now:%Y%m%d-%H%M%S}", run.answers.get("reason", "")
         for vm in run.answers["vms"]:
             self.cluster.saved(vm).snapshots.append(
-                Snapshot(name=name, at=now, by=run.author, reason=reason, memory=run.answers.get("memory", False))
+                Snapshot(name=name, at=now, by=run.author, reason=reason, memory=run.answers.get("with_memory", False))
             )
         self.cluster.change()
 

@@ -56,7 +56,7 @@ def ids(**known: int) -> Change:
 CASES = {
     "disabled while it manages VMs": (
         both(put("nodes", "ha_enabled", False), ids(node1=1)),
-        "ha_enabled is false, but Pacemaker manages VMs on node1; set vm_ha: false for the VMs instead, which "
+        "ha_enabled is false, but the cluster keeps VMs running on node1; set vm_ha: false for the VMs instead, which "
         "releases them.",
     ),
     # Names.
@@ -222,7 +222,7 @@ CASES = {
     ),
     "full with QEMU's own memory": (
         both(put("nodes", "ha_spare", False), room(node1=8, node2=8, node3=8), runs(web1="node1", db1="node2")),
-        "Pacemaker would stop web1, because the VMs no longer fit on the nodes (each also needs memory for QEMU); make "
+        "The cluster would stop web1, because the VMs no longer fit on the nodes (each also needs memory for QEMU); make "
         "room with vm/migrate.yml, make VMs smaller or fewer, or add a node.",
     ),
     "node without the network": (

@@ -90,7 +90,7 @@ def test_a_new_vm_needs_an_answer_of_the_other_cluster(east: Any) -> None:
         ({"mirror_sites": {"north": ["10.30.0.1"], "west": ["10.20.0.1"]}}, "10.10.0.1, 10.10.0.2, 10.10.0.3"),
         ({"mirror_secret": "short"}, "at least 16 characters"),
         ({"mirror_sites": {}}, "web1: vm_mirror needs a second cluster"),
-        ({"ha_enabled": False}, "web1: vm_mirror needs a VM that Pacemaker starts"),
+        ({"ha_enabled": False}, "web1: vm_mirror needs a highly available VM"),
     ],
 )
 def test_what_is_refused(east: Any, changes: Any, words: str) -> None:
