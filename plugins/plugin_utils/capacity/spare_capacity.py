@@ -124,7 +124,7 @@ class SpareCapacity:
             )
 
     def crowded_out(self) -> list[str]:
-        """The running VMs that the cluster would stop, because they can't stay, and it moves no others to make room."""
+        """The running VMs that find no room: they can't stay, and the cluster moves no others for them."""
         settled = (single for single, vm in zip(self.singles, self.vms, strict=True) if vm.settled)
         rooms, running, displaced = Rooms(self.nodes), inseparable(settled, self.bonds), []
         for group in sorted(running, key=lambda group: -group.memory):
@@ -206,7 +206,7 @@ class SpareCapacity:
             return [("", text) for text in wrong]
         if without := self.crowded_out():
             text = (
-                f"The cluster would stop {some(without)}, because the VMs no longer fit on the nodes (each also needs "
+                f"No node has room for {some(without)}, because the VMs no longer fit on the nodes (each also needs "
                 "memory for QEMU); make room with vm/migrate.yml, make VMs smaller or fewer, or add a node."
             )
             return [("", text)]

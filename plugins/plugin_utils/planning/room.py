@@ -69,7 +69,7 @@ def room_for_vms(node: Machine, facts: Object, reserve: int, declared: set[str])
 
 
 def room_for_pacemaker(room: NodeSize, inventory: Inventory) -> NodeSize:
-    """Give back what the cluster's VMs outside the inventory take, because it counts them itself. They are transient."""
+    """Give back what the cluster's VMs outside the inventory take, as it counts them itself. They are transient."""
     domains = (inventory.nodes[room.name].facts or {})["domains"]
     own = [one for one in domains if one.get("transient") and one["name"] not in inventory.vms]
     memory, vcpus = sum(one["memory"] + overhead() for one in own), sum(one["vcpus"] for one in own)
@@ -244,7 +244,7 @@ class Room:
         return found
 
     def with_pages(self, found: Placement, size: str, problems: Problems) -> Placement:
-        """Check the huge pages of one size. The placer knows one kind of memory, and gets those that its VMs can use."""
+        """Check the huge pages of one size. The placer knows one kind of memory, and gets those that VMs can use."""
         needs = [
             replace(vm, memory=self.paged[vm.name], vcpus=0, node=found.placed.get(vm.name))
             for vm in self.needs

@@ -222,7 +222,7 @@ CASES = {
     ),
     "full with QEMU's own memory": (
         both(put("nodes", "ha_spare", False), room(node1=8, node2=8, node3=8), runs(web1="node1", db1="node2")),
-        "The cluster would stop web1, because the VMs no longer fit on the nodes (each also needs memory for QEMU); make "
+        "No node has room for web1, because the VMs no longer fit on the nodes (each also needs memory for QEMU); make "
         "room with vm/migrate.yml, make VMs smaller or fewer, or add a node.",
     ),
     "node without the network": (

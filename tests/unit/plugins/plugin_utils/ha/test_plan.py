@@ -386,4 +386,4 @@ def test_a_running_vm_only_has_to_move_if_there_is_a_gap_for_it(cluster: Any, ho
         facts = cluster.facts[f"node{home}"]
         facts["domains"] = [*facts["domains"], domain(name, memory=size * GIB)]
     cluster.hosts["db"]["vm_nodes"] = ["node2", "node3"]
-    assert ["The cluster would stop db" in one for one in cluster.judge()[0]] == [True] * refused
+    assert ["No node has room for db" in one for one in cluster.judge()[0]] == [True] * refused
