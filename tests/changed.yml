@@ -405,7 +405,7 @@ first:
   - what: snapshots, clones, imports and exports
     run: ["test-disks:disks"]
     paths:
-      - playbooks/vm/{clone.yml,export.yml,foreign,import.yml,rollback.yml,*snapshot*}
+      - playbooks/vm/{clone.yml,export.yml,flatten.yml,foreign,import.yml,make_image.yml,rollback.yml,*snapshot*}
       - plugins/module_utils/{cluster/volumes/{assignment,creation,disposal,images,seeds}.py,engines/{image,pools}}
       - plugins/module_utils/verbs/{export.py,identities.py,imports,move_disk,snapshot,snapshots.py}
       - plugins/*/{appliance_info.py,foreign*,import*,vm_clone.py,vm_disk.py,vm_export.py,vm_snapshot*}

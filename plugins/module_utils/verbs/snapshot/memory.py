@@ -129,7 +129,6 @@ def check_resuming(storage: Storage, vm: FoundVm, snapshot: Object) -> None:
     else:
         return
     raise ResourceError(
-        f"{vm.name} can't go on from the memory of {name}, because {reason}, or set with_memory (in the module: memory) "
-        "to false to roll back only "
-        "the disks."
+        f"{vm.name} can't go on from the memory of {name}, because {reason}, or set with_memory (in the module, "
+        "memory) to false to roll back only the disks."
     )

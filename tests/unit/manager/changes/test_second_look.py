@@ -108,8 +108,9 @@ def test_changes_of_networks_step_aside_for_a_restore_that_needs_rules(simulatio
     applied(simulation, predicted(simulation, group("a")).id)
     nics = [{"network": "lan", "groups": ["a"]}]
     applied(simulation, predicted(simulation, Edit(host="web1", settings={"vm_nics": nics})).id)
-    rules = {"network_security_groups": {"a": {"allow": ["tcp/443"]}}}
-    network = changes.apply(predicted(simulation, Edit(host="nodes", whole_group=True, settings=rules)).id, OPS1)
+    # It needs a playbook. A mere rule is a call, for which the restore waits.
+    links = {"network_overlays": {"back": {"vni": 7}}}
+    network = changes.apply(predicted(simulation, Edit(host="nodes", whole_group=True, settings=links)).id, OPS1)
     restore = runs.start("restore", {"vm": "web1"}, OPS1)
     if cancelled:
         runs.cancel(network.id)
