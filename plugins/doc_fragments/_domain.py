@@ -515,6 +515,11 @@ class ModuleDocFragment:
     description: Whether to stop the VM if its labels can't be respected. By default, it keeps running.
     type: bool
     default: false
+  balance: &balance
+    description: Whether balancing may migrate the VM.
+    type: bool
+    default: true
+    version_added: 2.0.0
   start_after: &start_after
     description: VMs to start before this one, if both need to be started.
     type: list
@@ -536,6 +541,7 @@ class ModuleDocFragment:
       apart_by: *apart_by
       together: *together
       affinity_strict: *affinity_strict
+      balance: *balance
       start_after: *start_after
       guest_shutdown: *guest_shutdown
 """,

@@ -62,6 +62,19 @@ def _indispensable(node: Machine, inventory: Inventory, members: Collection[str]
         yield "other nodes ask it for the state of their UPS; connect that to a node without ha_sleep."
 
 
+def _unbalanced(balance: Object) -> Iterator[str]:
+    """Yield what is wrong with ha_balance."""
+    threshold, tolerance = balance.get("threshold"), balance.get("tolerance") or 0
+    yield from (f"ha_balance.hours: {sentence}" for sentence in _invalid(balance.get("hours") or []))
+    if balance and threshold is None and balance.get("hours") is None:
+        yield "ha_balance doesn't say when; give it hours, a threshold, or both."
+    if threshold is not None and threshold <= tolerance:
+        yield f"ha_balance.threshold is {threshold}, but a balance leaves up to {tolerance} (tolerance); raise it."
+    for option in ("most", "tolerance", "measure_seconds", "hold_minutes"):
+        if (balance.get(option) or 0) < 0:
+            yield f"ha_balance.{option} can't be negative; correct it."
+
+
 def check(inventory: Inventory, problems: Problems) -> None:
     """Check the schedule."""
     balance = inventory.cluster("ha_balance") or {}
@@ -76,11 +89,7 @@ def check(inventory: Inventory, problems: Problems) -> None:
             ),
         )
         return
-    for sentence in _invalid(balance.get("hours") or []):
-        problems.add("", mistake("ha_balance", f"ha_balance.hours: {sentence}"))
-    for option in ("most", "tolerance", "measure_seconds"):
-        if (balance.get(option) or 0) < 0:
-            problems.add("", mistake("ha_balance", f"ha_balance.{option} can't be negative; correct it."))
+    problems.extend("", (mistake("ha_balance", sentence) for sentence in _unbalanced(balance)))
     if sleepers and any(node.get("libvirt_memory_overcommit") > 1 for node in inventory.nodes.values()):
         problems.warn(
             "", "ha_sleep packs VMs into the memory that libvirt_memory_overcommit promises; remove one of them."

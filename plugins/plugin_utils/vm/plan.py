@@ -396,7 +396,7 @@ class VmPlan:
 
     def spec(self, vm: Machine) -> Object:
         """A VM that the cluster places: the options of its domain, and how it is kept running."""
-        plain = ("priority", "prefer", "apart", "apart_by", "together", "affinity_strict", "start_after")
+        plain = ("priority", "prefer", "apart", "apart_by", "together", "affinity_strict", "balance", "start_after")
         domain = self.domain(vm)
         domain.pop("autostart", None)
         return {

@@ -226,8 +226,14 @@ argument_specs:
           hours:
             type: list
             elements: str
-            required: true
             description: When a balance may begin, written like O(ha_sleep), such as V(Sun 04:00-05:00). There is one in each of these windows.
+          threshold:
+            type: int
+            description: The imbalance, in percentage points, above which the cluster balances itself at any hour. It must be more than the tolerance.
+          hold_minutes:
+            type: int
+            default: 10
+            description: For how long the imbalance must have been above the threshold.
           most:
             type: int
             description: The maximum number of migrations. By default, there is no limit.

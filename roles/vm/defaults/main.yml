@@ -32,6 +32,7 @@ vm_apart: []
 vm_apart_by: node
 vm_together: []
 vm_affinity_strict: false
+vm_balance: true
 vm_start_after: []
 vm_guest_shutdown: stop
 vm_autostart: true

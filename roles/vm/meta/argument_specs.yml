@@ -320,6 +320,10 @@ argument_specs:
         type: bool
         default: false
         description: Whether O(vm_apart) and O(vm_together) are mandatory. If so, a VM that can't comply is stopped.
+      vm_balance:
+        type: bool
+        default: true
+        description: Whether C(playbooks/balance.yml) and C(ha_balance) may migrate the VM. Drains and failovers always do.
       vm_start_after:
         type: list
         elements: str

@@ -26,7 +26,7 @@ SELF_CONTAINED = {
     *("vm_priority", "vm_prefer", "vm_apart", "vm_apart_by", "vm_together", "vm_affinity_strict", "vm_start_after"),
     *("vm_guest_shutdown", "vm_shutdown_timeout", "vm_restart", "vm_wait", "vm_delete_disks", "vm_reuse_disks"),
     *("vm_user", "vm_ssh_keys", "vm_user_data", "vm_snapshots", "vm_backup", "vm_backup_keep", "vm_backup_test"),
-    *("vm_tags", "vm_notes", "vm_protected"),
+    *("vm_tags", "vm_notes", "vm_protected", "vm_balance"),
 }
 IMAGES = "vm_images"
 RESTORING = "Restore the disks from the trash"  # the title of a step

@@ -44,6 +44,7 @@ LABELS = {
     "vm_apart_by": "Kept apart by",
     "vm_together": "Kept together by label",
     "vm_affinity_strict": "Apart and together are mandatory",
+    "vm_balance": "Balancing may migrate it",
     "vm_guest_shutdown": "After a shutdown from inside",
     "vm_autostart": "Starts with its node",
     "vm_wait": "Seconds to wait for a login",

@@ -68,6 +68,7 @@ HELP = {
     "vm_apart_by": "A domain is a group of nodes that may fail together, such as a rack.",
     "vm_together": f"VMs with the same label run on one node. {NAMES}",
     "vm_affinity_strict": "With yes, a VM that can't comply is stopped.",
+    "vm_balance": "Drains and failovers move it all the same.",
     "vm_start_after": f"VMs that start before this one, for example after a power cut. {NAMES}",
     "vm_guest_shutdown": "stop leaves the VM off until the inventory is applied again.",
     "vm_autostart": "A VM that somebody has stopped stays off.",

@@ -13,7 +13,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from ...base.resource import Object, ResourceError
-from ...engines.libvirt.load import measure_load
+from ...engines.libvirt.load import NodeLoad, measure_load
 from ..balance.imbalance import Imbalance
 from ..balance.pairs import MirroredPools, Pair, PairedGroup, PairImbalance, PairPlanner, balancing_pairs
 from ..balance.planner import balancing_moves
@@ -27,6 +27,8 @@ from .table import Table
 from .view import View, read_view
 
 ATTEMPTS = 20
+# For so long after somebody has migrated a VM, or a balance has, the threshold of ha_balance doesn't move it.
+REST_SECONDS = 86400
 REJECTED = f"None of {ATTEMPTS} plans keeps all rules and all failovers; try again when no VM starts or moves."
 
 
@@ -225,17 +227,37 @@ def usable_nodes(view: View) -> list[str]:
     return found
 
 
-def plan_balance(params: Object, targets: set[str] | None = None) -> Object:
+def running_on(view: View, loads: Mapping[str, NodeLoad]) -> dict[str, str]:
+    """Return the VMs that run on some nodes, and should."""
+    return {name: node for name, node in view.places.items() if node in loads and view.table.vms[name].wanted}
+
+
+def imbalance_of(view: View, loads: Mapping[str, NodeLoad]) -> float:
+    """Return the imbalance of the nodes that have these loads."""
+    capacity, at = Capacity(view.table, view.members), running_on(view, loads)
+    return Imbalance(capacity.measured(at, loads), capacity.groups(at, loads)).value
+
+
+def steadied(view: View, group: VmGroup) -> VmGroup:
+    """Return VMs that neither go back to where they have come from, nor move again soon."""
+    vms = [view.table.vms[name] for name in group.names]
+    rests = any(vm.left and view.now < vm.moved + REST_SECONDS for vm in vms)
+    return replace(group, avoid=group.avoid.union(view.nodes if rests else (vm.left for vm in vms if vm.left)))
+
+
+def plan_balance(params: Object, targets: set[str] | None = None, mean: Mapping[str, NodeLoad] | None = None) -> Object:
     """Return the migrations that even out the nodes that can take VMs, and the usage before and after.
 
-    With `targets`, VMs only move to these nodes.
+    With `targets`, VMs only move to these nodes. The threshold of ha_balance gives the `mean` load that it has seen.
     """
     cli.wait_ready(params["timeout"])
-    loads = measure_load(usable_nodes(read_view()), params["seconds"])
+    loads = mean or measure_load(usable_nodes(read_view()), params["seconds"])
     view = read_view()
-    at = {name: node for name, node in view.places.items() if node in loads and view.table.vms[name].wanted}
+    at = running_on(view, loads)
     capacity = Capacity(view.table, view.members)
     nodes, groups = capacity.measured(at, loads), capacity.groups(at, loads)
+    if mean:
+        groups = [steadied(view, group) for group in groups]
     if targets is not None:
         groups = [replace(group, avoid=group.avoid | frozenset(loads.keys() - targets)) for group in groups]
     if any(view.table.vms[name].pair for name in at):

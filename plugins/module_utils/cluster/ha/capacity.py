@@ -32,7 +32,7 @@ def preferences(vm: Record) -> dict[str, int]:
 def unwelcome(vm: Record, node: str, nodes: frozenset[str]) -> frozenset[str]:
     """Return the nodes to which balancing should not move a VM from its own."""
     # It is on its way, or has its disks here. Copying those would be more load than it saves.
-    if vm.to or vm.home in nodes or vm.pin:
+    if vm.to or vm.home in nodes or vm.pin or not vm.terms.balance:
         return nodes
     scores = preferences(vm)
     return frozenset(vm.closed).union(one for one in nodes if scores and scores.get(one, 0) < scores.get(node, 0))

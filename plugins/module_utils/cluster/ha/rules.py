@@ -157,6 +157,8 @@ def hand_over(table: Table, name: str, to: str) -> None:
     vm = table.vms[name]
     further = {} if vm.to in ("", to) else {"to": vm.to, "owner": vm.owner, "asked": vm.asked}
     table.set(name, pin=vm.pin and to, stayed=None)
+    if is_by_name(vm.owner):
+        table.set(name, left=vm.node, moved=vm.asked)
     if table.node(to).up:
         table.assign(name, to, handed=True, **further)
     else:

@@ -50,6 +50,7 @@ class Terms(NamedTuple):
     start_after: tuple[str, ...] = ()
     apart_by: str = "node"
     affinity_strict: bool = False
+    balance: bool = True
     guest_shutdown: str = "stop"
     shutdown_timeout: int = SHUTDOWN_TIMEOUT
     tpm: str = ""  # the UUID of a VM that has one
@@ -99,6 +100,8 @@ class Record(NamedTuple):
     copy: str = ""  # the node that may have a copy of the guest. Only the source writes that
     handed: bool = False  # the source has given the guest up, so that a complete copy on `node` is the guest
     stayed: Stay | None = None
+    left: str = ""  # the node from which a person or a balance has last `moved` it
+    moved: float = 0
 
     @property
     def allowed(self) -> frozenset[str] | None:

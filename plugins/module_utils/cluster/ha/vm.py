@@ -377,7 +377,9 @@ class Vms(Domains):
             apart=tuple(sorted(set(spec["apart"]))),
             together=tuple(sorted(set(spec["together"]))),
             start_after=tuple(sorted(set(spec["start_after"]))),
-            **{field: spec[field] for field in ("priority", "apart_by", "affinity_strict", "guest_shutdown")},
+            **{
+                field: spec[field] for field in ("priority", "apart_by", "affinity_strict", "balance", "guest_shutdown")
+            },
         )
         # A domain that runs already, as after a move from another cluster, is adopted on its node.
         node = next(iter(self.places.running.get(name, ())), "")

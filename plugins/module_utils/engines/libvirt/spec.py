@@ -100,6 +100,7 @@ PLACEMENT: Object = {
     "priority": {"type": "int", "default": 0},
     "apart_by": {"type": "str", "choices": ["node", "domain"], "default": "node"},
     "affinity_strict": {"type": "bool", "default": False},
+    "balance": {"type": "bool", "default": True},
     "guest_shutdown": {"type": "str", "choices": ["stop", "restart"], "default": "stop"},
 }
 STORAGE: Object = {

@@ -102,8 +102,8 @@ def look_at_clock() -> None:
         switch.ban_connections(cib, shown)
         if name == timekeepers(members)[0]:
             watch_sleepers(members, now)
-            due = move.due_to_sleep(cib, now) or move.balance_is_due(cib, now)
-            if due and not sleep.halted(cib) and not any(need.absences(members)):
+            is_calm = not sleep.halted(cib) and not any(need.absences(members))
+            if is_calm and (move.due_to_sleep(cib, now) or move.balance_is_due(cib, now) or move.is_strained(cib)):
                 run("systemctl", "start", "--no-block", "cairn-move.service")
 
 

@@ -19,7 +19,7 @@ from xml.etree.ElementTree import Element
 
 from ...base.command import say
 from ...base.hours import open_since
-from ...base.resource import Object, ResourceError, converge
+from ...base.resource import Object, ResourceError, converge, given
 from ...cluster.balance.planner import TOLERANCE
 from ...cluster.ha import balance, drain, underway
 from ...cluster.ha.capacity import Capacity, unmeasured
@@ -34,7 +34,7 @@ from ...cluster.state.store import reader
 from ...engines.libvirt.load import measure_load
 from ...engines.node import lock
 from ...verbs.backup.snapshots import CONNECTION
-from . import need
+from . import need, strain
 from .switch import run_agent, set_stage
 
 # What others are told when this has the lock.
@@ -43,10 +43,13 @@ SCHEDULE = "the schedule (ha_sleep, ha_balance)"
 BALANCED = "cairn-balanced"
 # Seconds to measure the load, until a node that was needed is considered again, and that the cluster may be busy.
 MEASURE, AGAIN, LONGEST = 10, 900, 3600
+# Enough to learn which domains run where.
+MOMENT = 0.1
 # For how long a node that is back may still get its share. Later, nobody expects migrations.
 MORNING = timedelta(hours=1)
 # Without ha_balance, the cluster is only balanced after a node has woken up.
 DEFAULTS: Object = {"hours": [], "most": None, "tolerance": TOLERANCE, "measure_seconds": MEASURE}
+DEFAULTS |= {"threshold": None, "hold_minutes": 10}
 OPTIONS: Object = {"timeout": 30, "leave_domains": False, "storage_vms": []}
 
 
@@ -66,7 +69,7 @@ def set_property(name: str, value: object) -> None:
 
 def balance_settings(cib: Element) -> Object:
     """Return ha_balance."""
-    return {**DEFAULTS, **json.loads(sleep.cluster_property(cib, BALANCE, "{}"))}
+    return DEFAULTS | given(**json.loads(sleep.cluster_property(cib, BALANCE, "{}")))
 
 
 def due_to_sleep(cib: Element, now: datetime) -> list[str]:
@@ -170,6 +173,28 @@ def balance_cluster(cib: Element, now: datetime) -> None:
     say(f"The imbalance was {found['before']['imbalance']} points, and is {found['after']['imbalance']}.")
 
 
+def is_strained(cib: Element) -> bool:
+    """Look at the imbalance if ha_balance has a threshold, and return whether it has been above that long enough."""
+    settings, seen = balance_settings(cib), None
+    if settings["threshold"] is not None:
+        loads = measure_load(balance.usable_nodes(read_view()), min(settings["measure_seconds"], MEASURE))
+        seen = strain.after_look(strain.load(), read_view(), loads, settings["threshold"])
+    strain.save(seen)
+    return strain.has_lasted(seen, settings)
+
+
+def relieve(cib: Element) -> None:
+    """Balance the cluster by its mean load, if the imbalance has lasted. The hold time then begins again."""
+    settings, seen = balance_settings(cib), strain.load()
+    if seen and strain.has_lasted(seen, settings):
+        strain.save(None)
+        found = balance.plan_balance(
+            OPTIONS | settings, mean=seen.mean(measure_load(balance.usable_nodes(read_view()), MOMENT))
+        )
+        migrate_batches(found["batches"])
+        say(f"The imbalance was {found['before']['imbalance']} points, and is {found['after']['imbalance']}.")
+
+
 def move_vms() -> None:
     """Do one thing that is due, so that playbooks get their turn; nothing if one runs, or the cluster is in trouble."""
     if why := next(unrest(), None):
@@ -185,3 +210,5 @@ def move_vms() -> None:
             empty_node(min(sorted(names), key=homes.count))
         elif balance_is_due(cib, now):
             balance_cluster(cib, now)
+        else:
+            relieve(cib)

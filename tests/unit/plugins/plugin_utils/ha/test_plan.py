@@ -23,6 +23,7 @@ EXTRA = {
     "prefer",
     "priority",
     "start_after",
+    "balance",
     "together",
 }
 

@@ -13,6 +13,9 @@ from ..conftest import Change, put
     ("change", "words"),
     [
         (put("nodes", "ha_balance", {"hours": ["Sun 04:00-05:00"]}), None),
+        (put("nodes", "ha_balance", {"threshold": 15}), None),
+        (put("nodes", "ha_balance", {"threshold": 5}), "a balance leaves up to 5"),
+        (put("nodes", "ha_balance", {"most": 3}), "give it hours, a threshold, or both"),
         (put("nodes", "ha_balance", {"hours": ["Sunday"]}), "ha_balance.hours: 'Sunday' is not valid"),
         (put("nodes", "ha_balance", {"hours": [], "most": -1}), "can't be negative"),
         (put("hosts", "node4", "ha_sleep", ["22-6"]), "'22-6' is not valid"),
