@@ -12,7 +12,7 @@ from collections.abc import Collection, Iterator
 
 from ...module_utils.base import hours
 from ...module_utils.base.problem import mistake
-from ...module_utils.base.resource import ResourceError
+from ...module_utils.base.resource import Object, ResourceError
 from ..cluster.inventory import Inventory, Machine, or_none
 from ..cluster.monitors import monitors
 from ..common.schema import Problems, some
