@@ -53,7 +53,7 @@ class Settling:
     def rests(self, name: str) -> bool:
         """Whether a migration of a VM has failed too recently to try again."""
         stayed = self.table.vms[name].stayed
-        return stayed is not None and stayed.time <= self.now < stayed.time + stayed.rest
+        return stayed is not None and abs(self.now - stayed.time) < stayed.rest
 
     def send(self, name: str, to: str, owner: str = "") -> None:
         """Have a VM migrate."""

@@ -6,8 +6,9 @@ import random
 from typing import Any
 
 import pytest
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.settling import after_loss, turns
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.table import Table, difference, parse
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import rules
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.settling import after_loss, settle, turns
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.table import STANDBY, Table, difference, parse
 
 from .conftest import amend
 
@@ -48,6 +49,17 @@ def test_a_node_that_is_back_disturbs_nobody(build: Any) -> None:
     before = cluster.at
     cluster.back("node1")
     assert cluster.at == before
+
+
+@pytest.mark.parametrize(("later", "again"), [(-2, False), (0, False), (59, False), (61, True), (-86400, True)])
+def test_a_failed_move_rests_although_clocks_differ(build: Any, later: int, again: bool) -> None:
+    view = build({"a": {}}, {"a": "node1"}).view()
+    table = view.table.copy()
+    rules.set_leaving(table, "node1", STANDBY)
+    settle(table, view.members, view.now)
+    rules.stays(table, "a", "refused", view.now)
+    settle(table, view.members, view.now + later)
+    assert bool(table.vms["a"].to) == again
 
 
 def test_a_standby_moves_all_vms_live(build: Any) -> None:
