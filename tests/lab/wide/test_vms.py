@@ -86,5 +86,8 @@ def test_copies_have_the_data_of_their_moment(backups, play, site, machines):
     for vm in ("again", "sibling", "arrived"):
         del hosts[vm]
     assert set(machines.where()) == {"web1", "web2", "db1"}
+    # It would keep the repository open for five more minutes.
+    for node in machines.nodes:
+        machines.run(node, "systemctl stop cairn-restore.service")
     play("vm/delete_backups", of="sibling", ids=",".join(former(machines)["sibling"]))
     assert "sibling" not in former(machines)

@@ -19,8 +19,13 @@ from ...engines.store.interface import Store
 from ...engines.store.opener import connection
 from . import owners, records
 from .night import CONNECTION
-from .restic import HOST, Restic, to_point
+from .restic import HOST, LOCKED, RepositoryFault, Restic, to_point
 from .settings import Settings, read_settings
+
+IN_USE = (
+    "Nothing was deleted, because the repository is in use. Try again when the backups and restores have ended; a "
+    "restore keeps it open for five more minutes."
+)
 
 
 def backed_up(settings: Settings, store: Store) -> dict[str, Record]:
@@ -99,7 +104,12 @@ def remove(restic: Restic, store: Store, fsid: str, name: str, wanted: list[str]
         restic.refuse_foreign(fsid, restic.points(name, tag))
         if records.restore_sources(store) & {one["hostname"] for one in going}:
             raise ResourceError(f"Disks are still being copied from a backup of {name}; wait until that is done.")
-        restic.run("forget", *(one["id"] for one in going))
+        try:
+            restic.run("forget", *(one["id"] for one in going))
+        except RepositoryFault as error:
+            if error.reason == LOCKED:
+                raise ResourceError(IN_USE) from error
+            raise
         if wanted or name in restic.settings.vms:
             records.drop_points(store, key, {one["short_id"] for one in going})
         else:

@@ -7,6 +7,7 @@ import json
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup import records
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.backup.restic import Restic
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.former_backups import delete_backups
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.verb import Context
 
@@ -35,3 +36,18 @@ def test_only_the_named_backups_of_a_removed_vm_are_deleted(site, capfd):
     assert (former(), [one["id"] for one in site.record("web1")["points"]]) == ([second], [second])
     delete([second])
     assert (former(), "web1" in records.read_backups(site.store)) == ([], False)
+
+
+def test_a_repository_that_is_in_use_says_when_to_try_again(site, monkeypatch):
+    def run(restic, command, *words, real=Restic.run, **options):
+        if command == "forget":
+            raise restic.fault("unable to create lock in backend: repository is already locked by PID 1 on node2")
+        return real(restic, command, *words, **options)
+
+    site.run(1)
+    [only] = (one["id"] for one in site.restic.points("web1"))
+    site.declare()
+    site.run(2)
+    monkeypatch.setattr(Restic, "run", run)
+    with pytest.raises(ResourceError, match=r"Nothing was deleted, because the repository is in use\. Try again"):
+        delete([only])
