@@ -24,7 +24,7 @@ from .settings import Settings, read_settings
 
 IN_USE = (
     "Nothing was deleted, because the repository is in use. Try again when the backups and restores have ended; a "
-    "restore keeps it open for five more minutes."
+    "restore keeps it open for five more minutes, and a node that was lost meanwhile for 30."
 )
 
 
@@ -104,6 +104,7 @@ def remove(restic: Restic, store: Store, fsid: str, name: str, wanted: list[str]
         restic.refuse_foreign(fsid, restic.points(name, tag))
         if records.restore_sources(store) & {one["hostname"] for one in going}:
             raise ResourceError(f"Disks are still being copied from a backup of {name}; wait until that is done.")
+        restic.clear_locks()
         try:
             restic.run("forget", *(one["id"] for one in going))
         except RepositoryFault as error:
