@@ -157,9 +157,9 @@ class Runs(Background):
             self._record(active.run, AuditResult.STARTED)
             self._launch_next()
 
-    def _record(self, run: Run, result: AuditResult) -> None:
+    def _record(self, run: Run, result: AuditResult, **more: str) -> None:
         if not run.check:
-            self._audit.record(AuditKind.TASK, run.author, run.title, result, id=run.id)
+            self._audit.record(AuditKind.TASK, run.author, run.title, result, id=run.id, **more)
 
     def get(self, identity: str) -> Run:
         """Return a run. Raise Missing if there is none."""
@@ -378,7 +378,7 @@ class Runs(Background):
     def _end(self, active: Active, run: Run) -> None:
         """Clean up after a run."""
         del self._active[run.id]
-        self._record(run, AuditResult(run.state))
+        self._record(run, AuditResult(run.state), address="")  # Any request may be the first to notice the end.
         if active.process:
             active.process.wait()
         if active.changes and not run.upkeep:

@@ -93,7 +93,7 @@ def test_a_change_with_its_task(visit, audit):
     assert lines(audit, since=since) == [
         ("change", "ops1", "192.0.2.7", change["title"], "done"),
         ("task", "ops1", "192.0.2.7", change["title"], "started"),
-        ("task", "ops1", "192.0.2.7", change["title"], "done"),
+        ("task", "ops1", "", change["title"], "done"),
         ("request", "ops1", "192.0.2.7", f"POST /api/v1/changes/{change['id']}/apply", "done"),
     ]
 
