@@ -41,7 +41,7 @@ SIMULATED := PYTHONPATH=manager:collections:. python -m tests.unit.manager.demo
 PORT := 8000
 VCENTER := build/vcenter/vcenter
 SUITES += test-vmware test-xcp test-relocation
-APART := backup balance boot clusters failover firewall growth manager move networks nfs planning repository restore scheduler services storage vmware
+APART := backup balance boot clusters failover firewall growth manager move networks nfs planning repository restore scheduler services storage vmware wanted
 INSTALLER_KEYS ?= $(wildcard ~/.ssh/id_*.pub)
 OURS := $(wildcard benchmarks docs installer lab manager tests/changed.py)
 export VIRTUAL_ENV := $(CURDIR)/$(VENV)
@@ -408,6 +408,8 @@ bench-firewall: ## measure what the firewall costs guests; needs the lab of test
 bench-nfs: ## measure how long NFS is away after the loss of its node
 
 bench-manager: ## measure the manager, which stops and starts a VM
+
+bench-wanted: $(CONSOLE)/.stamp ## measure tags, rules and new VMs through API, cairn, playbook and console
 
 bench-placement: export INVENTORY = molecule/passthrough_smoke/hosts
 bench-placement: export ANSIBLE_TIMEOUT = 90

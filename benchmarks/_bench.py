@@ -157,6 +157,15 @@ def script(name: str, *words: object) -> Any:
     return json.loads(next(line for line in results[-1]["result"]["stdout"].splitlines() if line.startswith("{")))
 
 
+def without_lab(name: str, *numbers: int) -> Any:
+    """Return what a program of the folder files prints."""
+    command = [sys.executable, str(Path(__file__).parent / "files" / name), *map(str, numbers)]
+    environment = os.environ | {
+        "PYTHONPATH": os.pathsep.join(str(ROOT / one) for one in ("collections", "manager", "."))
+    }
+    return json.loads(subprocess.run(command, cwd=ROOT, env=environment, stdout=subprocess.PIPE, check=True).stdout)
+
+
 def install_measure(hosts: str) -> None:
     """Install the interpreter that measures modules on `hosts`, and remove its log."""
     interpreter = (ROOT / "benchmarks/files/measure.py").read_text()

@@ -6,16 +6,12 @@ stopped and started a few times. For comparison, site.yml stops it, too.
 
 from __future__ import annotations
 
-import json
 import os
 import subprocess
-import sys
 import time
 from collections.abc import Callable
-from pathlib import Path
-from typing import Any
 
-from _bench import INVENTORY, ROOT, Bench, play, repeat
+from _bench import INVENTORY, ROOT, Bench, play, repeat, without_lab
 from _tasks import Tasks
 from cairn.client import Cairn
 from cairn.models import Edit, Run, RunState, VmState
@@ -122,15 +118,6 @@ class Site(Machines):
             start, before = time.monotonic(), self.ticks()
             time.sleep(WATCHED_SECONDS)
             return 100 * (self.ticks() - before) / (time.monotonic() - start)
-
-
-def without_lab(name: str, *numbers: int) -> Any:
-    """Return what a program of the folder files prints."""
-    command = [sys.executable, str(Path(__file__).parent / "files" / name), *map(str, numbers)]
-    environment = os.environ | {
-        "PYTHONPATH": os.pathsep.join(str(ROOT / one) for one in ("collections", "manager", "."))
-    }
-    return json.loads(subprocess.run(command, cwd=ROOT, env=environment, stdout=subprocess.PIPE, check=True).stdout)
 
 
 def one_change(bench: Bench) -> None:

@@ -46,8 +46,8 @@ OF_VMS = (
     "vm_ssh_keys: [ssh-ed25519 AAAA me]",
 )
 USER = User(name="ops", role=Role.CHANGE)
-# The module that plans in a child of the reader. Up to version 1.1, that was part of the other one.
-PLANNING = "planning" if (Path(reader.__file__).parents[1] / "runs/planning.py").exists() else "direct"
+# The module that plans in a child of the reader.
+PLANNING = "cairn.server.runs.planning"
 
 
 def inventory_of(nodes: int, vms: int) -> str:
@@ -59,6 +59,7 @@ def inventory_of(nodes: int, vms: int) -> str:
     lines += ["vms:", "  vars:", *(f"    {one}" for one in OF_VMS), "  hosts:"]
     for one in range(vms):
         sizes = f"vm_vcpus: {1 + one % 2}, vm_memory: {1 + one % 4}GiB, vm_disks: [{{size: 20GiB}}]"
+        sizes += f", vm_tags: [team{one // 20}]"
         apart = f", vm_apart: [pair{one // 10}], vm_affinity_strict: true" if one % 10 < 2 else ""
         lines.append(f"    vm{one}: {{ansible_host: {FIRST + 1000 + one}, {sizes}{apart}}}")
     return "\n".join([*lines, ""])
@@ -86,20 +87,12 @@ def answers_of(nodes: int, vms: int) -> dict[str, Any]:
 
 def start(order: dict[str, Any]) -> Callable[[], None]:
     """Plan in a child of the reader; see `Reader.fork`."""
-    worker, module = import_module("cairn.server.inventory.worker"), import_module(f"cairn.server.runs.{PLANNING}")
+    worker, module = import_module("cairn.server.inventory.worker"), import_module(PLANNING)
     answers, sources = json.loads(Path(order["answers"]).read_text()), order["sources"]
-    if PLANNING == "planning":
-        sources = module.Excerpt.model_validate(sources) if isinstance(sources, dict) else sources
-        planner = module.Planner(sources, [order["vm"]], worker.with_vault(), check=order["check"])
-        plan, problems = planner.plan(answers), planner.problems
-        getattr(planner, "close", int)()
-    else:
-        preflight, problems = module.preflight, module.Problems()
-        options = preflight.Options(installing=True, check_mode=order["check"])
-        found, hostvars = worker.load(sources, worker.with_vault())
-        preflight.refused(hostvars, found.get_groups_dict())
-        inventory = preflight.declared(hostvars, found.get_groups_dict(), module.SCHEMA, options, problems)
-        plan = preflight.check(preflight.read(inventory, answers, options, problems), options, problems)
+    sources = module.Excerpt.model_validate(sources) if isinstance(sources, dict) else sources
+    planner = module.Planner(sources, [order["vm"]], worker.with_vault(), check=order["check"])
+    plan, problems = planner.plan(answers), planner.problems
+    getattr(planner, "close", int)()
     if not plan or plan["vms"][order["vm"]]["changes"] != ["memory"]:
         raise ValueError(problems.sentences())
     return lambda: None
@@ -119,7 +112,7 @@ class Site:
         adopt(settings, folder / "laptop")
         reader.START = f"import sys; sys.path.append({str(HERE.parent)!r})\n{reader.START}"
         self.inventory: Any = Inventory(settings)
-        self.inventory.reader.modules = [f"cairn.server.runs.{PLANNING}", HERE.stem]
+        self.inventory.reader.modules = [PLANNING, HERE.stem]
         self.inventory.declared()
 
     def used(self) -> float:

@@ -1,4 +1,4 @@
-"""With only a token, and outside the checkout, a playbook creates five VMs once, and removes them by their tag."""
+"""With only a token, and outside the checkout, a playbook creates five VMs of a template, and removes them by tag."""
 
 from __future__ import annotations
 
@@ -22,7 +22,8 @@ ROOT = Path(__file__).resolve().parents[3]
 PROGRAMS = Path(sys.executable).parent
 PLAY_SECONDS = 200
 KEPT, RUNNING, *OTHERS = VMS = [f"build{number}" for number in range(1, 6)]
-SETTINGS = SMALL | {"vm_tags": ["build"], "vm_power": "stopped", "vm_wait": 0, "vm_shutdown_timeout": 5}
+SETTINGS = SMALL | {"vm_image": "template", "vm_tags": ["build"], "vm_power": "stopped"}
+SETTINGS |= {"vm_wait": 0, "vm_shutdown_timeout": 5}
 CREATE = {
     "settings": SETTINGS,
     "vms": [
@@ -75,8 +76,10 @@ def with_disks(day):
 
 def test_five_vms_are_created_once_and_removed_by_their_tag(day, play, record_property):
     _output, ping = timed([PROGRAMS / "ansible", "nodes", "-i", day.inventory, "-m", "ping"], ROOT, os.environ)
+    day.do("make_image", vm="web1", image="template")
     output, creation = play(CREATE)
     assert "changed=1" in output
+    assert "base.template." in day.rbd(f"info vms/{KEPT}.disk0")
     assert with_disks(day) == set(VMS)
     assert day.home(RUNNING)
 
