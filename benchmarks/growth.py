@@ -7,7 +7,8 @@ The lab stays, with the inventory build/lab-growth/hosts.
 
 With NODES="3 16" PROTECTED="30 300", one run at each size adds highly available VMs until there are that many, and
 another adds one more. Those beyond the first PAUSED=300 are off. Then a member is drained and returns, and the last
-node reboots and is lost. That fails if a daemon is restarted, or another node is fenced.
+node reboots and is lost. That fails if a daemon is restarted, or another node is fenced. To leave the memory to the
+guests, this lab has no manager and no backups.
 """
 
 from __future__ import annotations
@@ -72,6 +73,9 @@ def write(count: int, vms: int) -> None:
     } | {f"ha{number}": {} for number in ADDED if number in PROTECTED}
     for number in range(RUNNING + 1, vms + 1):
         tree["vms"]["hosts"][f"vm{number}"] = {"vm_power": "stopped", "vm_ha": False}
+    if PROTECTED:
+        del tree["manager"], tree["lab"]["children"]["manager"]
+        tree["nodes"]["vars"] = {key: one for key, one in tree["nodes"]["vars"].items() if "backup" not in key}
     HOSTS.parent.mkdir(parents=True, exist_ok=True)
     HOSTS.write_text(yaml.safe_dump(tree, sort_keys=False))
 
@@ -101,7 +105,7 @@ def grow(bench: Bench, before: int, count: int) -> None:
         # Members boot apart from remote nodes, which have other packages.
         if size in (MEMBERS, count) or size % BATCH == 0:
             lab("up", size, VMS if before else RUNNING)
-    if not before:
+    if not (before or PROTECTED):
         Machines(HOSTS).run("console", f"mkdir -p {FOLDER}\n{SERVER}")
     bench.add(f"{count} nodes, first run", [measure("ansible-playbook", "playbooks/site.yml", changes=True)[0]], "s")
     if not before and VMS > RUNNING:
@@ -131,6 +135,13 @@ def view(machines: Machines) -> Object:
     return dict(json.loads(machines.ask("node1", table.VIEW) or "{}"))
 
 
+def homes(machines: Machines) -> dict[str, str]:
+    """Return the node of each VM that runs or is paused, as soon as the cluster answers."""
+    found: Object = {}
+    wait(lambda: found.update(view(machines)) or ([] if found else ["the cluster does not answer"]), WAIT_SECONDS)
+    return dict(found["homes"])
+
+
 def await_calm(machines: Machines) -> None:
     """Wait until nothing starts, stops or moves."""
     wait(lambda: ["the cluster is busy"] if view(machines).get("busy", True) else [], WAIT_SECONDS)
@@ -139,11 +150,11 @@ def await_calm(machines: Machines) -> None:
 
 def lose(machines: Machines, node: str) -> float:
     """Cut the power of a node; return the seconds from Pacemaker's verdict until the first of its VMs runs."""
-    own, since = {vm for vm, home in view(machines)["homes"].items() if home == node}, int(time.time())
+    own, since = {vm for vm, home in homes(machines).items() if home == node}, int(time.time())
 
     def missing() -> list[str]:
-        homes = view(machines).get("homes", {})
-        return [f"{vm} does not run" for vm in own if homes.get(vm, node) == node]
+        now = homes(machines)
+        return [f"{vm} does not run" for vm in own if now.get(vm, node) == node]
 
     lab_py(HOSTS, "kill", node)
     wait(missing, WAIT_SECONDS)
@@ -192,7 +203,7 @@ def crowd(bench: Bench, count: int, vms: int) -> tuple[float, float]:
     bench.add(f"{count} nodes, {more} more highly available VMs", [add_protected(count, vms, "all")], "s")
     check(before, "Adding VMs")
     cib, one = machines.run("node1", "cibadmin --query"), add_protected(count, vms + 1, "vm")
-    bench.add(f"{title}, one more", [one], "s", note=f"{len(view(machines)['homes'])} run or are paused")
+    bench.add(f"{title}, one more", [one], "s", note=f"{len(homes(machines))} run or are paused")
     add_quiet(bench, machines, title, cib)
     for verb in ("drain", "undrain"):
         seconds = measure("ansible-playbook", f"playbooks/{verb}.yml", "-e", "node=node2", changes=True)[0]
