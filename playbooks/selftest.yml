@@ -1,5 +1,5 @@
 ---
-# ansible-playbook playbooks/selftest.yml [-e only=networks,backup] [-e cut_power=node2] [-e page=selftest.html] [-e json_file=selftest.json]
+# ansible-playbook playbooks/selftest.yml [-e only=networks,backup] [-e cut_power=node2] [-e page=selftest.html] [-e json_file=selftest.json] [-e share=report.md]
 # ansible-playbook playbooks/selftest.yml -e only=cleanup
 - name: Get the state of the nodes
   ansible.builtin.import_playbook: steps/ask.yml
@@ -57,6 +57,16 @@
         publish_data: "{{ _selftest_run.report }}"
         publish_lines: "{{ _selftest_run.lines + ([] if selftest_written is skipped else [selftest_note]) }}"
         selftest_note: "{{ selftest_where if selftest_written.dest is defined else 'The page was not written: ' ~ selftest_written.msg }}"
+
+    - name: Write the page to share
+      ansible.builtin.copy:
+        content: "{{ _selftest_run.shared }}"
+        dest: "{{ share | expanduser | realpath }}"
+        mode: "0644"
+      delegate_to: localhost
+      vars:
+        ansible_become: false
+      when: share | default('', true) | length > 0
 
     - name: Fail if a check has failed
       ansible.builtin.fail:

@@ -25,8 +25,9 @@ from ..plugin_utils.common.playbook_names import as_called
 from ..plugin_utils.common.schema import Problems
 from ..plugin_utils.planning import controller
 from ..plugin_utils.read import reader
-from ..plugin_utils.selftest import judge, report
+from ..plugin_utils.selftest import judge, report, shared
 from ..plugin_utils.selftest.plan import Request, make_plan, refusals
+from ..plugin_utils.support.controller import own_version
 
 
 class ActionModule(ActionBase):
@@ -44,7 +45,7 @@ class ActionModule(ActionBase):
         state = self._task.args["state"]
         plan = dict(state["plan"])
         if step == "report":
-            return result | self.reported(plan, list(state["results"]))
+            return result | self.reported(plan, list(state["results"]), variables["hostvars"])
         found = [] if self._task.check_mode else self.findings(step, plan, variables)
         found = [one | {key: as_called(one[key]) for key in ("text", "remedy")} for one in found]
         for one in found:
@@ -111,8 +112,8 @@ class ActionModule(ActionBase):
         plan |= answer["plan"]
         return list(answer["found"])
 
-    def reported(self, plan: Object, results: list[Object]) -> Object:
-        """Return the report as data, as lines and as a page, and the sentences of its failures."""
+    def reported(self, plan: Object, results: list[Object], hostvars: Object) -> Object:
+        """Return the report as data, as lines and as two pages, and the sentences of its failures."""
         results = report.in_order([*results, *judge.untried(plan, results, check_mode=self._task.check_mode)])
         data = {
             "passed": not failures(results),
@@ -125,9 +126,14 @@ class ActionModule(ActionBase):
             "measured": plan.get("measured", []),
         }
         lines = report.table_lines(results) if results else [data["summary"]]
+        nodes = {
+            name: (hostvars[name]["ansible_facts"]["cairn_node"], answer.get("equipment", {}))
+            for name, answer in self._task.args["answers"].items()
+        }
         return {
             "report": data,
             "lines": lines,
             "page": report.page_html(data),
+            "shared": shared.page_markdown(data, own_version(), nodes),
             "faults": report.sentences(results, FAILED),
         }

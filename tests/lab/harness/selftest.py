@@ -38,6 +38,7 @@ class Report:
     played: Played
     results: list[dict]
     page: str
+    shared: str
 
     def of(self, state: str) -> list[dict]:
         """Return the results in a state."""
@@ -59,9 +60,10 @@ class Report:
 def run_selftest(site: Site, **answers: object) -> Report:
     """Run selftest.yml, which must get to its report."""
     with tempfile.TemporaryDirectory() as folder:
-        data, page = Path(folder, "results.json"), Path(folder, "page.html")
-        played = site.play("selftest", json_file=str(data), page=str(page), **answers)
-        return Report(played, json.loads(data.read_text())["results"], page.read_text() if page.exists() else "")
+        data, page, shared = (Path(folder, name) for name in ("results.json", "page.html", "shared.md"))
+        played = site.play("selftest", json_file=str(data), page=str(page), share=str(shared), **answers)
+        results = json.loads(data.read_text())["results"]
+        return Report(played, results, page.read_text() if page.exists() else "", shared.read_text())
 
 
 def left_behind(machines: Machines) -> list[str]:

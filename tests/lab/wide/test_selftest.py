@@ -24,5 +24,8 @@ def test_the_cluster_passes_its_self_test(site, record_property):
     assert (report.played.status, report.of("failed")) == (0, [])
     assert report.checks("held") >= TRIED
     assert {one["code"] for one in report.of("skipped")} <= {"no_consent", "no_receiver"}
+    print(report.shared)
+    assert [one for one in ("libvirt0 1", "A guest is backed up: 1 x held", "MiB/s") if one not in report.shared] == []
+    assert [one for one in (*machines.nodes, *places, "10.90.", "Power-of") if one in report.shared] == []
     assert (left_behind(machines), nodes_with_image(machines)) == ([], [])
     assert machines.where() == places

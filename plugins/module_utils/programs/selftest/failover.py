@@ -240,7 +240,8 @@ def cut_power(guests: Guests, node: str, others: Mapping[str, Place]) -> Iterato
         switch_off(node)
         for name, started in starts(names, node, begin):
             try:
-                yield held("failover", subjects[name], survival(guests, before[name], begin, started))
+                figure = survival(guests, before[name], begin, started)
+                yield held("failover", subjects[name], figure) | {"seconds": round(started or 0, 1)}
             except ResourceError as error:
                 yield from_error("failover", subjects[name], error, FENCING_REMEDY)
     finally:

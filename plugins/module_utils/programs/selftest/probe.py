@@ -28,6 +28,7 @@ from ...engines.tiny import mark
 from ...verbs.backup.restic import FIRST_SECONDS, Restic
 from ...verbs.backup.settings import read_settings
 from .bmc import probe_bmc
+from .equipment import equipment
 from .paths import LIBVIRT_PORT
 from .pools import make_disks, probe_pools, remove_disks
 
@@ -212,6 +213,8 @@ def run_probe(params: Object, check_mode: bool) -> Object:
     try:
         if params["step"] == "listen":
             return {"changed": False, "ports": hold_ports(params["address"])}
+        if params["step"] == "describe":
+            return {"changed": False, "equipment": equipment()}
         if params["step"] == "disks":
             return {"changed": False, "errors": make_disks(params["image"], params["guests"])}
         if params["step"] == "tidy":

@@ -11,7 +11,7 @@ from ..selftest.probe import run_probe
 TEXT = {"type": "str", "required": True}
 BMC = {"name": TEXT, "address": TEXT, "user": TEXT, "password": TEXT | {"no_log": True}}
 OPTIONS = {
-    "step": {"type": "str", "required": True, "choices": ["listen", "probe", "disks", "tidy"]},
+    "step": {"type": "str", "required": True, "choices": ["listen", "probe", "disks", "tidy", "describe"]},
     # For listen: this node's address for live migration.
     "address": {"type": "str"},
     # For probe: the BMC of another node. By node: what to ping, where to connect, and the ports that listen has

@@ -70,10 +70,14 @@ def port(link: Object, folder: Path) -> Object:
     }
 
 
+def interfaces() -> list[Object]:
+    """Return the interfaces that connect this node."""
+    return ports(json.loads(run("ip", "-json", "-details", "-statistics", "address", seconds=10)))
+
+
 def hardware(osds: list[int]) -> Object:
     """Return the server with its disks and interfaces."""
-    links = json.loads(run("ip", "-json", "-details", "-statistics", "address", seconds=10))
-    return {"server": server(), "drives": drives(osds), "ports": ports(links)}
+    return {"server": server(), "drives": drives(osds), "ports": interfaces()}
 
 
 def updates() -> Object:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.programs.selftest.results import PARTS, failed, held
-from ansible_collections.cairn.hci.plugins.plugin_utils.selftest import judge, report
+from ansible_collections.cairn.hci.plugins.plugin_utils.selftest import judge, report, shared
 from ansible_collections.cairn.hci.plugins.plugin_utils.selftest.plan import Request, make_plan, refusals
 
 from .conftest import both, put
@@ -213,6 +213,23 @@ def test_what_is_slow_is_only_a_warning():
         ("held", "write 1 MiB/s"),
         ("warning", "The disk of osd.0 is slow"),
     ]
+
+
+def test_the_page_to_share_has_figures_and_models_and_nothing_that_a_user_has_named(running):
+    results = [failed("networks", "SECRET", "network_cut", "SECRET", "SECRET"), held("networks", "SECRET", "SECRET")]
+    results.append(held("failover", "SECRET", "SECRET") | {"seconds": 6.4})
+    figures = {"write": {"now": 2**20}}
+    measured = [{"kind": kind, "name": "SECRET", "network": "storage", "figures": figures} for kind in ("path", "pool")]
+    disks = [{"path": "SECRET", "serial": "SECRET", "model": "SECRET", "size": 2**40, "type": "nvme"}] * 2
+    facts = running.facts["node1"] | {"hostname": "SECRET", "disks": disks, "kernel": "6.12", "container": False}
+    equipment = {"model": "Dell R650", "processor": "Xeon", "speeds": [25000] * 2, "packages": {"libvirt0": "11.3"}}
+    data = {"summary": report.summary(results), "seconds": 61, "results": results, "measured": measured}
+    nodes = {"node1": (facts, equipment), "node2": (facts, equipment), "node3": (facts, {})}
+    page = shared.page_markdown(data | {"cluster": "SECRET"}, "2.0.0", nodes)
+    wanted = ("2 x (Dell R650", "2 x 1 TiB nvme", "2 x 25000 Mbit/s", "libvirt0 11.3", "after 6.4 s")
+    wanted += ("1 x failed (network_cut), 1 x held", "storage network: write 1 MiB/s")
+    assert [one for one in wanted if one not in page] == []
+    assert [one for one in ("SECRET", *NODES, "10.10.", "192.0.") if one in page] == []
 
 
 def test_the_page_keeps_text_as_text():
