@@ -35,7 +35,6 @@ LAST_TIME = 1 << 33
 # Without another question, it ends after so long.
 IDLE_SECONDS = 300
 KINDS = {stat.S_IFDIR: "folder", stat.S_IFREG: "file", stat.S_IFLNK: "link"}
-NO_FILES = ("swap", "unknown")
 ENCRYPTED = ("crypto_LUKS", "BitLocker")
 
 
@@ -68,6 +67,14 @@ def volume_name(device: str, disks: Mapping[str, str]) -> str:
     return device.removeprefix("/dev/").replace("/", ".")
 
 
+def file_systems(handle: Any) -> Iterator[tuple[str, str]]:
+    """Yield each device that has files, with its type. list_filesystems would fail for one odd partition table."""
+    for device in (*handle.list_devices(), *handle.list_partitions(), *handle.list_md_devices(), *handle.lvs()):
+        with suppress(RuntimeError):
+            if (kind := handle.vfs_type(device)) not in ("", "swap") and not kind.endswith("_member"):
+                yield device, kind
+
+
 class Guest:
     """The file systems on some disks. One is mounted at a time, so that no link leads out of it."""
 
@@ -75,9 +82,7 @@ class Guest:
         """Take a handle of libguestfs that is launched, and the names of its disks."""
         self.handle, self.mounted = handle, ""
         names = dict(zip(handle.list_devices(), disks, strict=True))
-        # The top of a Btrfs has all its subvolumes.
-        found = {device: kind for device, kind in handle.list_filesystems().items() if device.startswith("/dev/")}
-        self.volumes = {volume_name(one, names): (one, kind) for one, kind in found.items() if kind not in NO_FILES}
+        self.volumes = {volume_name(device, names): (device, kind) for device, kind in file_systems(handle)}
 
     def enter(self, path: str) -> str:
         """Mount the file system of a path, and return the path in it."""

@@ -12,10 +12,11 @@ import tarfile
 from contextlib import closing
 from importlib.util import find_spec
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.chunks import chunk_path
-from ansible_collections.cairn.hci.plugins.module_utils.verbs.restore.guest_files import volume_name
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.restore.guest_files import file_systems, volume_name
 from cairn.errors import Missing
 from cairn.server.readers import Program
 
@@ -44,6 +45,24 @@ IS_ABLE = os.geteuid() == 0 and all(map(find_spec, ("guestfs", "fusepy"))) and a
 )
 def test_a_file_system_is_called_after_its_disk(device, name):
     assert volume_name(device, {"/dev/sda": "root", "/dev/sdb": "data"}) == name
+
+
+def test_a_device_that_can_not_be_read_hides_no_other():
+    kinds = {"/dev/sda": "", "/dev/sda1": "vfat", "/dev/sda2": "swap", "/dev/sdb": "LVM2_member", "/dev/vg/root": "xfs"}
+
+    def vfs_type(device):
+        if device not in kinds:
+            raise RuntimeError("Input/output error")
+        return kinds[device]
+
+    handle = SimpleNamespace(
+        list_devices=lambda: ["/dev/sda", "/dev/sdb"],
+        list_partitions=lambda: ["/dev/sda1", "/dev/sda2"],
+        list_md_devices=lambda: ["/dev/md127"],
+        lvs=lambda: ["/dev/vg/root"],
+        vfs_type=vfs_type,
+    )
+    assert dict(file_systems(handle)) == {"/dev/sda1": "vfat", "/dev/vg/root": "xfs"}
 
 
 def back_up(folder, disk):
