@@ -58,25 +58,26 @@ def choose(name: str, there: Mapping[str, list[Object]], vms: Mapping[str, Recor
     return [one for one in known if one["id"] in wanted or one["short_id"] in wanted] if wanted else unused
 
 
-def check_former(restic: Restic, store: Store, name: str, wanted: list[str]) -> bool:
-    """Refuse IDs that aren't of former VMs with this name. Return whether nothing of the name would be left."""
-    there, vms = restic.by_name(), backed_up(restic.settings, store)
-    unused = {one["short_id"] for one in former(there, vms).get(name, ())}
-    if others := [one for one in wanted if one not in unused]:
-        raise ResourceError(f"{', '.join(others)}: no backup of a removed VM {name}, so nothing was deleted.")
-    return name not in vms and name not in restic.settings.vms and len(set(wanted)) == len(there.get(name, ()))
-
-
 def remove_former(name: str, wanted: list[str], *, check: bool) -> None:
     """Remove exactly these backups, none of which may be of a VM that still gets some."""
     settings = read_settings()
     restic = Restic(settings)
     with connection(CONNECTION) as cluster, cluster.store(settings.pool) as store:
-        is_all = check_former(restic, store, name, wanted)
-        if not check:
-            remove(restic, store, cluster.cluster_id(), name, wanted)
-            if is_all:
-                store.put(records.OBJECT, {}, [name])
+        there, vms = restic.by_name(), backed_up(settings, store)
+        going = {one["short_id"] for one in former(there, vms).get(name, ())}.intersection(wanted)
+        # An interrupted run may have deleted some that the record still lists.
+        recorded = {one["id"] for one in records.read_backups(store).get(name, {}).get("points", ())}
+        gone = recorded.intersection(wanted) - {one["short_id"] for own in there.values() for one in own}
+        if others := [one for one in wanted if one not in going | gone]:
+            raise ResourceError(f"{', '.join(others)}: no backup of a removed VM {name}, so nothing was deleted.")
+        if check:
+            return
+        if going:
+            remove(restic, store, cluster.cluster_id(), name, sorted(going))
+        if name not in vms and name not in settings.vms and len(going) == len(there.get(name, ())):
+            store.put(records.OBJECT, {}, [name])
+        elif gone:
+            records.drop_points(store, name, gone)
 
 
 def listed() -> Object:

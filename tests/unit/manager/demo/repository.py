@@ -34,8 +34,18 @@ class Handle:
     def list_devices(self):
         return ["/dev/sda"]
 
-    def list_filesystems(self):
-        return {"/dev/sda1": "vfat", "/dev/vg/root": "ext4", "/dev/vg/swap": "swap", "/dev/vg/safe": "crypto_LUKS"}
+    def list_partitions(self):
+        return ["/dev/sda1", "/dev/sda2"]
+
+    def list_md_devices(self):
+        return []
+
+    def lvs(self):
+        return ["/dev/vg/root", "/dev/vg/swap", "/dev/vg/safe"]
+
+    def vfs_type(self, device):
+        kinds = {"sda1": "vfat", "sda2": "LVM2_member", "root": "ext4", "swap": "swap", "safe": "crypto_LUKS"}
+        return kinds.get(device.rpartition("/")[2], "")
 
     def blockdev_getsize64(self, device):
         return (512 if device == "/dev/sda1" else 20480) * MIB

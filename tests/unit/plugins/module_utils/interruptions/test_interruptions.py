@@ -171,6 +171,10 @@ def emptying():
         raise ResourceError(problems[0].text)
 
 
+def labelling():
+    task("vm_labels", vms=[{"name": "web1", "tags": ["prod"], "groups": ["shop"]}])
+
+
 # The operations, each with the job that its note names; None if each of its writes leaves everything whole.
 OPERATIONS = {
     snapshot: work.Job.SNAPSHOT,
@@ -192,6 +196,7 @@ OPERATIONS = {
     imaging: work.Job.IMAGE,
     flattening: None,
     emptying: None,
+    labelling: None,
 }
 
 

@@ -51,3 +51,26 @@ def test_a_repository_that_is_in_use_says_when_to_try_again(site, monkeypatch):
     monkeypatch.setattr(Restic, "run", run)
     with pytest.raises(ResourceError, match=r"Nothing was deleted, because the repository is in use\. Try again"):
         delete([only])
+
+
+@pytest.mark.parametrize(("number", "deleted"), [(1, 1), (2, 1), (2, 2)])
+def test_an_interrupted_deletion_is_finished_by_repeating_it(site, monkeypatch, number, deleted):
+    """It ends when restic has `deleted` some of the backups that were named."""
+
+    def run(restic, command, *words, real=Restic.run, **options):
+        if command != "forget":
+            return real(restic, command, *words, **options)
+        real(restic, command, *words[:deleted], **options)
+        raise KeyboardInterrupt
+
+    assert (site.run(1), site.run(2)) == (0, 0)
+    ids = [one["id"] for one in site.restic.points("web1")]
+    site.declare()
+    site.run(3)
+    with monkeypatch.context() as patch:
+        patch.setattr(Restic, "run", run)
+        with pytest.raises(KeyboardInterrupt):
+            delete(ids[:number])
+    delete(ids[:number])
+    recorded = [one["id"] for one in records.read_backups(site.store).get("web1", {}).get("points", ())]
+    assert [one["id"] for one in site.restic.points("web1")] == recorded == ids[number:]
