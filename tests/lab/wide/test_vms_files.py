@@ -46,7 +46,6 @@ def test_a_file_in_lvm_arrives_byte_for_byte_but_not_at_another_tenant(backups, 
     user.wait((downloads / "Büro.bin").exists, "the file", OPENING_SECONDS)
     user.end()
     assert (downloads / "Büro.bin").read_bytes() == content
-    user.browser.save_screenshot(str(tmp_path / "files.png"))
 
     backup = day.cairn.vm(VM).saved.backups[-1].id
     day.cairn.add_account(NewAccount(name=TENANT, password=PASSWORD, role=Role.CHANGE, vms=["web1"]))
