@@ -205,7 +205,8 @@ def main() -> None:
         of_nodes = {"libvirt_cpu_overcommit": MANY, "network_isolated": {"blue": {"cidr": "10.1.0.0/24"}}}
         if not any(one.name == "blue" for one in cairn.network_parts()):
             day.finish(cairn.apply(cairn.propose(Edit(host="nodes", whole_group=True, settings=of_nodes)).id))
-        day.do("make_image", vm=day.machines.guests[0], image="template")
+        if not any(one.name == "template" for one in cairn.images()):
+            day.do("make_image", vm=day.machines.guests[0], image="template")
         on_nodes(f"{HALTING} > /var/tmp/halting && mount --bind /var/tmp/halting {SEABIOS}")
         try:
             ask.api(rule() | {"vms": [{"name": "guarded", "settings": GUARDED}]})
