@@ -28,7 +28,7 @@ from tests.lab.harness.basics import HALTING, SEABIOS
 RUNS = int(os.environ.get("RUNS", "3"))
 MANY, TEN = 100, 10
 SMALL = {"vm_image": "template", "vm_memory": "64MiB", "vm_disks": [{}], "vm_wait": 0, "vm_shutdown_timeout": 1}
-OFF = [{"name": f"off{number}", "settings": {"vm_power": "stopped"}} for number in range(MANY)]
+OFF: list[Object] = [{"name": f"off{number}", "settings": {"vm_power": "stopped"}} for number in range(MANY)]
 GUARDED = SMALL | {"vm_nics": [{"network": "lan", "groups": ["bench"]}]}
 EXPORTS = "/var/tmp/cairn-bench-exports"
 OF_MANAGER = "cd /proc/$(systemctl show --property=MainPID --value cairn-manager) && "
@@ -102,7 +102,7 @@ class Interfaces:
     def run(self, content: object, *command: str) -> None:
         """Run a command with a file."""
         (self.folder / "file.yml").write_text(json.dumps(content))
-        quiet = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+        quiet: Object = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
         done = subprocess.run([*command, "file.yml"], cwd=self.folder, env=self.environment, check=False, **quiet)
         if done.returncode:
             raise RuntimeError(done.stdout.decode())

@@ -9,12 +9,12 @@ import json
 import sys
 import tempfile
 import time
+from importlib import import_module
 from pathlib import Path
 from typing import Any
 
 from cairn.server.app import create_app
 from fastapi.testclient import TestClient
-from one_change import Site
 
 from tests.unit.manager.demo.manager import TOKEN, demo_manager
 
@@ -29,7 +29,7 @@ def main(vms: int, requests: int) -> None:
         many = [now.vms[0].model_copy(update={"name": f"vm{number}"}) for number in range(vms)]
         manager.cluster.now, taken = now.model_copy(update={"vms": many}), []
         with TestClient(create_app(manager.settings, manager), "https://cairn") as client:
-            manager.inventory.declared = Site(Path(large), 10, vms).inventory.declared
+            manager.inventory.declared = import_module("one_change").Site(Path(large), 10, vms).inventory.declared
             client.headers["Authorization"] = f"Bearer {TOKEN}"
             for _ in range(requests):
                 start = time.perf_counter()
