@@ -1,6 +1,7 @@
 """Measure tags, rules and new VMs through each interface, from the request until it is done, against Ansible's ping.
 
 Needs a converged lab with a manager. Its new guests halt at once, so that their emulation is not measured.
+Use a new lab: the tests of a day, and this, leave a push that nobody has applied, after which rules need site.yml.
 """
 
 from __future__ import annotations
