@@ -104,9 +104,10 @@ class Interfaces:
         """Run a command with a file."""
         (self.folder / "file.yml").write_text(json.dumps(content))
         quiet: Object = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+        quiet["text"] = True
         done = subprocess.run([*command, "file.yml"], cwd=self.folder, env=self.environment, check=False, **quiet)
         if done.returncode:
-            raise RuntimeError(done.stdout.decode())
+            raise RuntimeError(done.stdout)
 
     def in_pings(self, do: Callable[[], object]) -> float:
         """Return how many times as long as the ping something takes, on an idle cluster."""

@@ -1,5 +1,6 @@
 ---
-# ansible-playbook playbooks/selftest.yml [-e only=networks,backup] [-e cut_power=node2] [-e page=selftest.html] [-e json_file=selftest.json] [-e share=report.md]
+# ansible-playbook playbooks/selftest.yml [-e only=networks,backup] [-e cut_power=node2] [-e page=selftest.html] [-e json_file=selftest.json]
+# ansible-playbook playbooks/selftest.yml -e share=report.md
 # ansible-playbook playbooks/selftest.yml -e only=cleanup
 - name: Get the state of the nodes
   ansible.builtin.import_playbook: steps/ask.yml
