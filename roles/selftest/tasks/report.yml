@@ -1,4 +1,5 @@
 ---
+# A node that does not answer must not cost the report. The page to share then lacks its models and packages.
 - name: Get the models and versions for the page to share
   cairn.hci.step:
     selftest_probe: {step: describe}
