@@ -70,9 +70,12 @@ def volume_name(device: str, disks: Mapping[str, str]) -> str:
 def file_systems(handle: Any) -> Iterator[tuple[str, str]]:
     """Yield each device that has files, with its type. list_filesystems would fail for one odd partition table."""
     for device in (*handle.list_devices(), *handle.list_partitions(), *handle.list_md_devices(), *handle.lvs()):
-        with suppress(RuntimeError):
-            if (kind := handle.vfs_type(device)) not in ("", "swap") and not kind.endswith("_member"):
-                yield device, kind
+        try:
+            kind = handle.vfs_type(device)
+        except RuntimeError:
+            kind = "unreadable"
+        if kind not in ("", "swap") and not kind.endswith("_member"):
+            yield device, kind
 
 
 class Guest:

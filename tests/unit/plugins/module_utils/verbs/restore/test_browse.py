@@ -47,7 +47,7 @@ def test_a_file_system_is_called_after_its_disk(device, name):
     assert volume_name(device, {"/dev/sda": "root", "/dev/sdb": "data"}) == name
 
 
-def test_a_device_that_can_not_be_read_hides_no_other():
+def test_a_device_that_can_not_be_read_is_named_and_hides_no_other():
     kinds = {"/dev/sda": "", "/dev/sda1": "vfat", "/dev/sda2": "swap", "/dev/sdb": "LVM2_member", "/dev/vg/root": "xfs"}
 
     def vfs_type(device):
@@ -62,7 +62,7 @@ def test_a_device_that_can_not_be_read_hides_no_other():
         lvs=lambda: ["/dev/vg/root"],
         vfs_type=vfs_type,
     )
-    assert dict(file_systems(handle)) == {"/dev/sda1": "vfat", "/dev/vg/root": "xfs"}
+    assert dict(file_systems(handle)) == {"/dev/sda1": "vfat", "/dev/md127": "unreadable", "/dev/vg/root": "xfs"}
 
 
 def back_up(folder, disk):
