@@ -74,6 +74,35 @@ def test_a_vm_gets_its_port_before_it_starts_and_loses_it_when_it_is_gone(tmp_pa
     assert site.steps()["ovn_network"]["plan"]["ports"] == []
 
 
+def test_a_new_security_group_and_its_first_vm_are_one_call_with_the_rules_first(tmp_path, bring):
+    site = Site(tmp_path, bring, **RULED)
+    groups = RULED["nodes"]["network_security_groups"] | {"ci": {"allow": ["tcp/8443"]}}
+    own = {"vm_nics": [{"network": "lan", "groups": ["ci"]}], "vm_tags": ["build"], "vm_power": "running"}
+    change, check = predicted(site, of_nodes(network_security_groups=groups), Edit(host="ci1", new=True, settings=own))
+    assert (check.direct, site.apply(change).direct, made(site)[:3]) == (True, True, ["establish"] * 3)
+    assert "tcp dport 8443 accept" in on_nodes(site)[0]["rules"]
+    assert [vm["name"] for vm in site.steps()["vm"]["vms"]] == ["ci1"]
+    back = of_nodes(network_security_groups=RULED["nodes"]["network_security_groups"])
+    assert site.apply(predicted(site, back, Edit(host="ci1", remove=True))[0]).direct
+    assert ("vm" in made(site)[0], made(site)[-3:]) == (True, ["establish"] * 3)
+
+
+def test_a_new_vm_in_a_new_group_is_a_call(tmp_path, bring):
+    site = Site(tmp_path, bring)
+    edits = Edit(host="builders", whole_group=True, new=True), Edit(host="ci1", new=True, join=["builders"])
+    assert site.apply(predicted(site, *edits)[0]).direct
+    assert [vm["name"] for vm in site.steps()["vm"]["vms"]] == ["ci1"]
+
+
+@pytest.mark.parametrize(
+    "more", [of_nodes(verify_timeout=300), Edit(host="vms", whole_group=True, settings={"vm_vcpus": 3})]
+)
+def test_a_rule_together_with_a_change_of_nodes_or_groups_needs_the_playbook(tmp_path, bring, more):
+    site = Site(tmp_path, bring, **RULED)
+    rule, vm = of_nodes(network_security_groups={"web": {"allow": ["tcp/443"]}}), Edit(host="ci1", new=True)
+    assert reaches_playbook(predicted(site, rule, vm, more)[1])
+
+
 def test_another_isolated_network_is_a_call_but_removing_ovn_is_not(tmp_path, bring):
     site = Site(tmp_path, bring, **ISOLATED)
     green = {"green": {"cidr": "10.2.0.0/24", "router": "main"}}

@@ -14,6 +14,7 @@ from cairn.errors import Conflict, Forbidden, Refused
 from cairn.models import Edit, Effect, Problem, User
 from cairn.server.changes import disks, labels, progress
 from cairn.server.changes.consequences import consequences
+from cairn.server.changes.reach import only_vms
 from cairn.server.cluster.news.saved import owner
 from cairn.server.inventory.declared import SHARED, Declared
 from cairn.server.inventory.files.rename import USERS, check_renamed, referrers, renamed_files
@@ -122,8 +123,7 @@ class Drafts:
         )
         record.foretold += [] if record.problems else consequences(before, after)
         hosts = hosts_of(record)
-        only_vms = all(host in before.vms or host in after.vms for host in hosts)
-        record.of_vms = "tags" in progress.how(record)[2] and only_vms
+        record.of_vms = "tags" in progress.how(record)[2] and only_vms(record.edits, before, after)
         record.of_nodes = before.nodes != after.nodes
         if not pushed:
             members = [vm for edit in draft.edits if edit.whole_group for vm in after.groups.get(edit.host, [])]

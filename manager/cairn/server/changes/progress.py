@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
 from ansible_collections.cairn.hci.plugins.plugin_utils.reports.effects import POWER
 
-from cairn.models import UNDER_WAY, Change, ChangeState, Effect, EffectCode, Problem, Restart, Run, RunState, Step
+from cairn.models import UNDER_WAY, Change, ChangeState, Edit, Effect, EffectCode, Problem, Restart, Run, RunState, Step
 from cairn.server.changes.consequences import BACKUPS
 from cairn.server.changes.effects import does, effects, recorded, switched
 from cairn.server.changes.foreign import is_foreign
@@ -45,12 +45,14 @@ def how(record: Record) -> tuple[str, dict[str, Any], dict[str, Any]]:
     }
     if len(states) == 1 and states <= POWER.keys():
         return "power", {"vms": about["about"], "power": states.pop()}, about
-    # A VM that comes back names its other variables, too, but without values.
-    given = [(name, value is None and edit.new) for edit in record.edits for name, value in edit.settings.items()]
-    settings = [name for name, empty in given if not empty]
-    only_vms = all(name.startswith(("vm_", "ansible_")) for name in settings) and bool(record.edits)
-    only_vms = only_vms and not (record.spreads and record.of_nodes)
+    only_vms = sets_only_vms(record.edits) and not (record.spreads and record.of_nodes)
     return "site", {}, about | ({"tags": VMS} if only_vms else {})
+
+
+def sets_only_vms(edits: Sequence[Edit]) -> bool:
+    """Whether edits only set variables of VMs. One that comes back names its others, too, but without values."""
+    given = [name for edit in edits for name, value in edit.settings.items() if not (value is None and edit.new)]
+    return bool(edits) and all(name.startswith(("vm_", "ansible_")) for name in given)
 
 
 def is_plain(record: Record) -> bool:

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from cairn.models import NetworkKind
-from cairn.server.changes.progress import how
+from cairn.models import Edit, NetworkKind
+from cairn.server.changes.progress import how, sets_only_vms
 from cairn.server.inventory.declared import Declared
 from cairn.server.inventory.history import Record, hosts_of
 from cairn.server.inventory.networks.kinds import ABSENT, VARIABLES
@@ -18,15 +18,36 @@ if TYPE_CHECKING:
     from cairn.server.inventory.inventory import Inventory
 
 
-def is_of_networks(record: Record) -> bool:
-    """Whether a change only concerns networks and security groups."""
-    own = (edit.settings and edit.settings.keys() <= VARIABLES and not edit.new for edit in record.edits)
-    return bool(record.edits) and not record.pushed and all(own)
+def _sets_networks(edit: Edit) -> bool:
+    return bool(edit.settings) and edit.settings.keys() <= VARIABLES and not edit.new
+
+
+def is_of_networks(record: Record, before: Declared, after: Declared) -> bool:
+    """Whether a change concerns networks or security groups, and beside them at most the VMs that it names."""
+    others = [edit for edit in record.edits if not _sets_networks(edit)]
+    if record.pushed or len(others) == len(record.edits):
+        return False
+    if not others:
+        return True
+    named = {edit.host for edit in others}
+    # Through a template, a tag or a group of a VM may change any host.
+    rest = [(old, after.vms.get(name, {})) for name, old in before.vms.items() if name not in named]
+    rest += [(old, after.nodes.get(name, {})) for name, old in before.nodes.items()]
+    spreads = any(
+        old.get(name) != new.get(name) for old, new in rest if old != new for name in {*old, *new} - VARIABLES
+    )
+    return only_vms(others, before, after) and sets_only_vms(others) and not spreads
+
+
+def only_vms(edits: Sequence[Edit], before: Declared, after: Declared) -> bool:
+    """Whether edits only name VMs, and the new groups that these join."""
+    hosts = [host for edit in edits if not (edit.whole_group and edit.new) for host in edit.hosts]
+    return bool(hosts) and all(host in before.vms or host in after.vms for host in hosts)
 
 
 def spares_links(record: Record, before: Declared, after: Declared) -> bool:
-    """Whether a change only concerns isolated networks and security groups, but no link of a node."""
-    found = differences(before, after) if is_of_networks(record) else []
+    """Whether a change concerns isolated networks or security groups, but no link of a node."""
+    found = differences(before, after) if is_of_networks(record, before, after) else []
     keeps = all(node.get(ABSENT) == before.nodes.get(name, {}).get(ABSENT) for name, node in after.nodes.items())
     return bool(found) and keeps and not any(one.kind.link for one in found)
 
@@ -35,15 +56,16 @@ def reach_of(record: Record, before: Declared, after: Declared) -> Reach:
     """Return what the run of a change may touch."""
     if record.users:
         return Reach([], [], aside=True)
-    if is_of_networks(record):
-        following = {vm for one in differences(before, after) for vm in _following(one, after)}
-        return Reach(sorted(following), [], aside=True)
     named = {edit.host for edit in record.edits if POWERING & edit.settings.keys()}
     powered = [
         name
         for name, vm in after.vms.items()
         if name in named or name not in before.vms or any(vm.get(one) != before.vms[name].get(one) for one in POWERING)
     ]
+    if is_of_networks(record, before, after):
+        edited = after.vms.keys() & set(hosts_of(record))
+        following = {vm for one in differences(before, after) for vm in _following(one, after)}
+        return Reach(sorted(following | edited), powered, aside=not edited)
     # Of a push, nobody knows all that it changes. From their nodes, all VMs take something over.
     if record.concerns is None or record.of_nodes:
         return Reach(None, powered)

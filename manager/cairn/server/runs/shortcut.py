@@ -47,7 +47,7 @@ class Edited(NamedTuple):
     restored: Sequence[dict[str, str]] = ()
     # If it changes nothing but labels: the VMs whose records get these.
     labelled: list[str] | None = None
-    # Only for a change of isolated networks or security groups: the VMs whose own settings follow from it.
+    # Only for a change of isolated networks or security groups: the VMs that it edits, or whose settings follow.
     following: Sequence[str] | None = None
     # The inventory has networks or rules of other changes, which have failed or were pushed.
     leftovers: bool = False
@@ -174,7 +174,9 @@ def scope_of(about: Sequence[str], edited: Edited, before: Declared, after: Decl
     if edited.labelled is not None:
         nothing: dict[str, Any] = {name: [] for name in ("new", "related", "powered", "images", "restored")}
         return Scope(vms=edited.labelled, self_contained=True, ruled=False, only_labels=True, **nothing)
-    networks, about = edited.following is not None, about if edited.following is None else edited.following
+    networks, named = edited.following is not None, about
+    about = [name for name in named if name in before.groups or name not in after.groups]
+    about = about if edited.following is None else edited.following
     vms = [name for name in about if name in before.vms or name in after.vms]
     only_images = set(edited.variables) == {IMAGES} and not vms
     if (len(vms) < len(about) or not about) and not (only_images or networks):
@@ -189,7 +191,7 @@ def scope_of(about: Sequence[str], edited: Edited, before: Declared, after: Decl
         vms=vms,
         new=new,
         related=related(before, vms),
-        powered=vms if POWERING.intersection(edited.variables) else new,
+        powered=[name for name in vms if name in named] if POWERING.intersection(edited.variables) else new,
         images=[name for name, image in after.images.items() if before.images.get(name) != image],
         self_contained=not new and bool(edited.variables) and SELF_CONTAINED.issuperset(edited.variables),
         ruled=networks or any(is_ruled(declared, name) for declared in (before, after) for name in vms),

@@ -133,7 +133,8 @@ class Day:
                 if again and self.dice.random() < 0.5:
                     self.apply(again[0])
                 else:
-                    self.apply(it.changes.propose([draw(self.dice, it.inventory.declared(), step)], OPS1).id)
+                    drawn = [draw(self.dice, it.inventory.declared(), step) for _edit in range(1 + (step % 4 == 0))]
+                    self.apply(it.changes.propose(list({edit.host: edit for edit in drawn}.values()), OPS1).id)
             self.meanwhile()
             self.check_journal()
         it.drain()
