@@ -6,6 +6,7 @@ import base64
 import gzip
 import os
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 import pytest
 from cairn.client import Cairn
@@ -20,8 +21,7 @@ pytestmark = pytest.mark.lab("default")
 browser, day, user = fixtures.browser, fixtures.day, fixtures.user
 VM, FILE = "db1", "/vg.root/srv/Büro.bin"
 TENANT, PASSWORD = "neighbour", "a password of the lab"
-# libguestfs boots the node's kernel, and a container has none.
-KERNEL = "ls /boot/vmlinuz-* || INITRD=No apt-get install -qq --no-install-recommends linux-image-cloud-amd64"
+KERNEL = (Path(__file__).resolve().parents[3] / "lab/kernel.sh").read_text()
 OPENING_SECONDS = 300
 
 

@@ -7,7 +7,9 @@ import re
 import httpx
 from fastapi import APIRouter, Request, Response
 from fastapi.concurrency import run_in_threadpool
+from fastapi.responses import StreamingResponse
 from markupsafe import Markup
+from starlette.background import BackgroundTask
 from starlette.requests import ClientDisconnect
 
 from cairn.errors import Refused, Unavailable
@@ -26,6 +28,7 @@ LEADING_ON = ("location", "hx-redirect")
 KINDS = ("application/json", "text/plain", "image/png", "image/svg+xml")
 INERT = "sandbox; default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'"
 PLAIN = re.compile(r"[ -~]{1,200}")
+ATTACHMENT = re.compile(r"""attachment; filename="[\w.-]+"(; filename\*=UTF-8''[\w%.~-]+)?""", re.ASCII)
 PAGE_BYTES = 4 << 20
 ANSWER_BYTES = 32 << 20
 LOOK_SECONDS = 60
@@ -45,15 +48,17 @@ async def pass_on(request: Request, passage: Enter) -> Response:
             kind = answer.headers.get("content-type", "").partition(";")[0].strip().lower()
             if kind == "text/event-stream" and "hx-request" not in request.headers:
                 return events.passed_on(passage, answer)
+            if _is_download(answer) and "hx-request" not in request.headers:
+                return _download(answer, kind)
             # htmx takes every answer for HTML, whatever it says about itself.
-            is_page = "hx-request" in request.headers or (kind == "text/html" and not _file_name(answer))
+            is_page = "hx-request" in request.headers or kind == "text/html"
             content = await link.read(answer, PAGE_BYTES if is_page else ANSWER_BYTES)
     except Unavailable as error:
         advice = "" if looks else " It may have got the request; look at its tasks before you repeat it."
         raise Unavailable(f"{passage.peer.name}: {error}{advice}") from error
     except ClientDisconnect:
         raise Refused("The connection was cut, and nothing was kept.") from None
-    reply = await run_in_threadpool(_page, passage, content) if is_page else _file(answer, kind, content)
+    reply = await run_in_threadpool(_page, passage, content) if is_page else _file(kind, content)
     return _answered(passage, answer, reply)
 
 
@@ -75,16 +80,22 @@ def _page(passage: Passage, content: bytes) -> Response:
     return Response(html, media_type="text/html", headers={"Content-Security-Policy": confined(peer.prefix)})
 
 
-def _file_name(answer: httpx.Response) -> str:
-    found = re.fullmatch(r'attachment; filename="([\w.-]+)"', answer.headers.get("content-disposition", ""), re.ASCII)
-    return found[1] if found else ""
+def _is_download(answer: httpx.Response) -> bool:
+    return answer.status_code == 200 and bool(ATTACHMENT.fullmatch(answer.headers.get("content-disposition", "")))
 
 
-def _file(answer: httpx.Response, kind: str, content: bytes) -> Response:
-    headers = {"Content-Security-Policy": INERT}
-    if name := _file_name(answer):
-        headers["Content-Disposition"] = f'attachment; filename="{name}"'
-    return Response(content, media_type=kind if kind in KINDS else "application/octet-stream", headers=headers)
+def _download(answer: httpx.Response, kind: str) -> Response:
+    """Pass a file on piece by piece. If the other cluster breaks off, the user's connection is cut, too."""
+    headers = {"Content-Security-Policy": INERT, "Content-Disposition": answer.headers["content-disposition"]}
+    return StreamingResponse(answer.aiter_raw(), 200, headers, _harmless(kind), BackgroundTask(answer.aclose))
+
+
+def _file(kind: str, content: bytes) -> Response:
+    return Response(content, media_type=_harmless(kind), headers={"Content-Security-Policy": INERT})
+
+
+def _harmless(kind: str) -> str:
+    return kind if kind in KINDS else "application/octet-stream"
 
 
 def _answered(passage: Passage, answer: httpx.Response, reply: Response) -> Response:

@@ -17,7 +17,7 @@ from ...cluster.operations.conflicts import Operation
 from ...cluster.operations.records import Record
 from ...cluster.volumes.base_images import sizes_here
 from ...cluster.volumes.disposal import Way, disposing
-from ...engines.pools.names import HELD, UNFINISHED, path_of
+from ...engines.pools.names import HELD, MEMORY, UNFINISHED, path_of
 from ...engines.pools.names import TRASHED as IN_TRASH
 from ...engines.pools.pool import Elsewhere
 from ...engines.pools.storage import Storage, StorageResource, is_served
@@ -163,6 +163,7 @@ def unused(params: Object) -> Object:
         for pool, names in storage.homes():
             trash += storage[pool].bin.entries()
             taken = {*users.of, *storage.stale(f"{pool}/{name}" for name in names)}
+            taken |= {f"{pool}/{vm}.{MEMORY}" for vm in users.vms}
             for name, number in sorted(names.items()):
                 if f"{pool}/{name}" not in taken and not name.endswith((HELD, UNFINISHED)) and IN_TRASH not in name:
                     images.append({"pool": pool, "name": name, "id": number, "size": storage[pool].bin.size(number)})

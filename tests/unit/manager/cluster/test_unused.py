@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from types import SimpleNamespace
 
-from cairn.models import Vm, VmState
+from cairn.models import Snapshot, Vm, VmState
 from cairn.server.cluster.news.known import Known
 from cairn.server.cluster.news.saved import Archive
 from cairn.server.cluster.picture.occupants import occupants
@@ -66,3 +67,11 @@ def test_a_detached_disk_does_not_count_under_its_vm():
 
 def test_an_image_that_has_left_its_pool_is_no_clone_there():
     assert known().saved.learn({"disks": ["vms/web1.disk1"]}).details.keys() == {"vms/web1.disk1"}
+
+
+def test_the_memory_of_snapshots_is_detached_when_these_are_gone():
+    awake = [("web1", Snapshot(name="awake", at="2026-03-01T00:00:00+00:00", memory=True))]
+    there = known()
+    saved = there.saved.learn({"disks": ["vms/web1.cairn-memory", "vms/db1.cairn-memory"]})
+    there = replace(there, saved=replace(saved, other_snapshots=awake))
+    assert [one.name for one in stored_images(there, VMS) if not one.trashed] == ["db1.cairn-memory"]

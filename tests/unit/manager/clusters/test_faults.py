@@ -11,6 +11,7 @@ import httpx
 import pytest
 import yaml
 from cairn.models import Reach
+from cairn.server.backups.transfer import disposition
 from cairn.server.forward.markup import rewritten
 from cairn.server.manager import Manager
 from cairn.server.peers import Peers, peer
@@ -18,6 +19,7 @@ from cairn.server.peers.addresses import below
 from cairn.server.peers.glance import ROUTE
 from cairn.server.people.visit import trusts
 from fastapi import FastAPI, Request, Response
+from fastapi.responses import StreamingResponse
 
 from ..conftest import HOSTS, Bring
 from ..demo.manager import TOKEN, unreachable
@@ -137,6 +139,24 @@ def test_no_kind_of_answer_brings_a_script(odd: Odd, browse: Browse, kind: str) 
     assert "alert" not in part.text
     assert "javascript" not in whole.headers["content-type"]
     assert "alert" not in whole.text or whole.headers["content-security-policy"].startswith("sandbox;")
+
+
+def test_a_download_has_no_limit_and_keeps_its_name(odd: Odd, browse: Browse) -> None:
+    content, name = b"<script>" * (5 << 20), disposition("Büro.html")
+    odd.answer = Response(content, media_type="text/html", headers={"Content-Disposition": name})
+    answer = browse().get(f"{ODD}/x")
+    assert (answer.headers["content-type"], answer.headers["content-disposition"]) == ("application/octet-stream", name)
+    assert answer.content == content
+
+
+def test_a_download_that_breaks_off_is_not_taken_for_whole(odd: Odd, browse: Browse) -> None:
+    def half() -> Iterator[bytes]:
+        yield b"half"
+        raise OSError
+
+    odd.answer = StreamingResponse(half(), headers={"Content-Disposition": disposition("disk.raw")})
+    with pytest.raises(httpx.RemoteProtocolError):
+        browse().get(f"{ODD}/x")
 
 
 @pytest.mark.parametrize(

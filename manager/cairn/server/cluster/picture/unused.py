@@ -5,7 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.names import HELD, IMAGE_FILES, PROOF, UNFINISHED
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.names import (
+    HELD,
+    IMAGE_FILES,
+    MEMORY,
+    PROOF,
+    UNFINISHED,
+)
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.trash.contents import BASE, vm_of
 from ansible_collections.cairn.hci.plugins.plugin_utils.cluster.inventory import HOME
 
@@ -57,6 +63,7 @@ def detached(known: Known, vms: Sequence[Vm]) -> set[str]:
         name = path.partition("/")[2]
         passes = name.startswith(PROOF) or name.endswith((HELD, UNFINISHED)) or bool(known.saved.copies.get(path))
         kept = vm_of(name) in unknown or (vm_of(name) in defined and name.rpartition(".")[2] in STATES)
+        kept |= name.endswith(f".{MEMORY}") and any(one.memory for one in known.saved.of(vm_of(name)).snapshots)
         return path in used or passes or kept or is_base(name) or is_declared(known.vms, name)
 
     return {path for path in known.saved.stored or () if not is_needed(path)}

@@ -5,12 +5,12 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Any
 
-from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.names import MEMORY, made_image
+from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.names import made_image
 from fastapi import APIRouter
 from fastapi.responses import Response
 
 from cairn.errors import Missing, Unavailable
-from cairn.models import Role, StoredImage
+from cairn.models import Role
 from cairn.server.access import verbs_for
 from cairn.server.guests import images
 from cairn.server.web import troubles
@@ -63,13 +63,6 @@ def empty(view: Look, vm: str = "") -> Response:
     return view.page("pages/storage.html", show="", drawer="drawers/empty.html", **context)
 
 
-def _has_memory(view: View, image: StoredImage) -> bool:
-    """Whether a volume has the memory of snapshots that still exist."""
-    return image.name.endswith(f".{MEMORY}") and any(
-        one.memory for one in view.parts.cluster.saved(image.owner).snapshots
-    )
-
-
 @part("unused", every=2)
 def unused(view: View, show: str = "") -> dict[str, Any]:
     """Show the detached disks, the images and CDs, and the trash."""
@@ -78,7 +71,7 @@ def unused(view: View, show: str = "") -> dict[str, Any]:
     days = [str(node.get("libvirt_trash_days")) for node in view.declared.nodes.values()]
     return {
         "expiry": min((int(one) for one in days if one.isdecimal() and int(one)), default=0),
-        "detached": [one for one in there if one.kind == "disk" and not (one.trashed or _has_memory(view, one))],
+        "detached": [one for one in there if one.kind == "disk" and not one.trashed],
         "bases": bases,
         "current": {one.name for one in bases if images.is_current(view.parts, one.name)},
         "made": {one.name for one in bases if made_image(one.name)},

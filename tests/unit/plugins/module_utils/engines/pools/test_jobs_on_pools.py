@@ -312,6 +312,15 @@ def test_an_old_copy_is_not_taken_for_a_disk_that_no_definition_has(node, monkey
     assert "web2.disk0" not in [one["name"] for one in trash.unused(OPTIONS)["detached"]]
 
 
+def test_the_memory_of_snapshots_is_only_unused_when_its_vm_is_gone(node, monkeypatch):
+    for vm in ("web1", "gone"):
+        node.storage["fast"].create(f"{vm}.cairn-memory", MIB)
+    monkeypatch.setattr(trash, "find_users", lambda *_nodes: trash.Users(vms={"web1"}))
+    assert [one["name"] for one in trash.unused(OPTIONS)["detached"] if "memory" in one["name"]] == [
+        "gone.cairn-memory"
+    ]
+
+
 def test_a_silent_pool_concerns_only_its_own_vms(node, tmp_path):
     node.define("fast")
     (tmp_path / "nas").rmdir()
