@@ -212,11 +212,12 @@ def main() -> None:
         on_nodes(f"{HALTING} > /var/tmp/halting && mount --bind /var/tmp/halting {SEABIOS}")
         try:
             ask.api(rule() | {"vms": [{"name": "guarded", "settings": GUARDED}]})
+            ask.remove_new()
             for part in (changes, in_the_console, download, no_changes):
                 part(bench, ask)
         finally:
             on_nodes(f"umount {SEABIOS}")
-            day.tidy()
+        day.tidy()
     bench.finish()
 
 
