@@ -1,7 +1,8 @@
 """Measure tags, rules and new VMs through each interface, from the request until it is done, against Ansible's ping.
 
 Needs a converged lab with a manager. Its new guests halt at once, so that their emulation is not measured.
-Use a new lab: the tests of a day, and this, leave a push that nobody has applied, after which rules need site.yml.
+Use a new lab without LAB_MODULE_CACHE, which only speeds up the ping. The tests of a day, and this, leave a push that
+nobody has applied, after which rules need site.yml.
 """
 
 from __future__ import annotations
@@ -91,14 +92,7 @@ class Interfaces:
     def playbook(self, wanted: Object) -> None:
         """Ask with the module."""
         tasks = [{"cairn.hci.wanted": wanted}]
-        self.run(
-            [{"hosts": "localhost", "gather_facts": False, "tasks": tasks}],
-            "ansible-playbook",
-            "-i",
-            "localhost,",
-            "-c",
-            "local",
-        )
+        self.run([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}], "ansible-playbook")
 
     def run(self, content: object, *command: str) -> None:
         """Run a command with a file."""
@@ -111,8 +105,13 @@ class Interfaces:
 
     def in_pings(self, do: Callable[[], object]) -> float:
         """Return how many times as long as the ping something takes, on an idle cluster."""
-        self.day.settle()
+        self.settle()
         return timed(do) / ping()
+
+    def settle(self) -> None:
+        """Wait for the manager's runs, and keep it from beginning its upkeep in the middle of the next figure."""
+        self.day.machines.run(self.day.manager.name, "touch --no-create --date='9 minutes' /var/lib/cairn/upkeep")
+        self.day.settle()
 
     def remove_new(self) -> None:
         """Remove the VMs of `new`."""

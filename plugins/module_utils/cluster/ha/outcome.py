@@ -20,7 +20,7 @@ from .members import read_members
 from .table import Table
 from .view import RUNNING, View, reported
 
-# Most starts end within these seconds, and somebody waits for them. So long, a poll comes sooner.
+# One start mostly ends within these seconds, and somebody waits for it. So long, a poll comes sooner.
 SOON_SECONDS = 3.0
 SOON_PAUSE = 0.02
 # Seconds between two questions to Pacemaker, while a VM has no node.
@@ -62,7 +62,8 @@ def await_powers(running: Mapping[str, bool], seconds: float) -> dict[str, float
     with stored.opened() as store:
         waiting = Waiting(store, running)
         while not waiting.is_over() and time.monotonic() < waiting.progress + seconds:
-            time.sleep(SOON_PAUSE if time.monotonic() < waiting.begin + SOON_SECONDS else LOOK)
+            is_soon = len(waiting.late) == 1 and time.monotonic() < waiting.begin + SOON_SECONDS
+            time.sleep(SOON_PAUSE if is_soon else LOOK)
         if waiting.late:
             view = View(stored.read(store), read_members(), stored.reports(store))
             if late := sorted(unsettled(running, view.table, view.reports)):
