@@ -156,7 +156,7 @@ def in_the_console(bench: Bench, ask: Interfaces) -> None:
 
 def no_changes(bench: Bench, ask: Interfaces) -> None:
     """Measure what changes nothing, among many VMs."""
-    settings = {"vm_image": "", "vm_memory": "16MiB", "vm_disks": [], "vm_nics": [], "vm_tags": ["new"]}
+    settings = {"vm_image": "", "vm_memory": "32MiB", "vm_disks": [], "vm_nics": [], "vm_tags": ["new"]}
     wanted = {"vms": [one | {"settings": one["settings"] | settings} for one in OFF]}
     ask.api(wanted)
 
