@@ -53,7 +53,7 @@ def ended(manager: Manager, change: Object, states: tuple[str, ...], deadline: f
         if time.monotonic() > deadline:
             raise ResourceError(f"{change['title']}: the manager is still at it; run this again, or raise timeout.")
         time.sleep(pause)
-        pause = min(pause * 1.2, LONGEST_LOOK_SECONDS)
+        pause = min(pause * 1.05, LONGEST_LOOK_SECONDS)
         try:
             change = manager.ask("GET", f"changes/{change['id']}")
         except ResourceError as error:

@@ -171,7 +171,11 @@ class Mover:
                 one.turn.set()
         # One that waits for another operation lets the others go ahead.
         waiting = {name for name, one in self.transfers.items() if one.waits}
-        for name in turns(table, members, (name for name in own if name in running and name not in waiting)):
+        # The next ones are claimed while libvirt cleans up after those that have switched. `step` gives the turns.
+        soon = table.copy()
+        for name in (name for name, one in self.transfers.items() if one.record.stage == SWITCHED and name in own):
+            soon.set(name, copy="", to="")
+        for name in turns(soon, members, (name for name in own if name in running and name not in waiting)):
             if name not in self.transfers:
                 self.machine.say(f"Migrating {name} to {table.vms[name].to}.")
                 self.transfers[name] = self.machine.transfer(name, table.vms[name].to)
