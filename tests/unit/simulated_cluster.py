@@ -221,6 +221,8 @@ class Signal:
 class Transfer:
     """The phases of verbs/migrate/transfer.py."""
 
+    CLEANUP_SECONDS = 0.3
+
     def __init__(self, machine, name, to, begun=None):
         self.machine, self.host, self.cluster, self.copy = machine, machine.host, machine.cluster, begun
         stage = begun.stage if begun else journal.COPYING
@@ -288,7 +290,7 @@ class Transfer:
         elif attempts:
             self.cluster.later(5, partial(self.admit, attempts - 1), self.machine)
             return
-        self.done.set()
+        self.cluster.later(self.cluster.about(self.CLEANUP_SECONDS), self.done.set, self.machine)
 
 
 class Machine(Process):

@@ -174,7 +174,7 @@ class Mover:
         # The next ones are claimed while libvirt cleans up after those that have switched. `step` gives the turns.
         soon = table.copy()
         for name in (name for name, one in self.transfers.items() if one.record.stage == SWITCHED and name in own):
-            soon.set(name, copy="", to="")
+            soon.set(name, node=self.transfers[name].record.to, copy="", to="")
         for name in turns(soon, members, (name for name in own if name in running and name not in waiting)):
             if name not in self.transfers:
                 self.machine.say(f"Migrating {name} to {table.vms[name].to}.")

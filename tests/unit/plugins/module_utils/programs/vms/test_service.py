@@ -94,6 +94,17 @@ def test_a_drain_goes_two_at_a_time_and_ends_in_standby(living, run_module):
     assert (living.on("node1"), living.nodes["node1"].standby, living.starts) == (set(), True, [])
 
 
+def test_the_next_vm_is_claimed_at_a_switch_but_waits_for_its_turn(living, run_module, monkeypatch):
+    monkeypatch.setattr("tests.unit.simulated_cluster.Transfer.CLEANUP_SECONDS", 1000)
+    living.endless = set("abc")
+    drain(living, run_module)
+    transfers = living.nodes["node1"].machine.service.mover.transfers
+    assert transfers.keys() == set("ab")
+    living.endless = set("bc")
+    living.run(5)
+    assert (transfers["c"].is_ready, transfers["c"].turn.is_set(), living.table.vms["c"].copy) == (True, False, "")
+
+
 def test_a_failure_stops_the_drain_but_not_the_other_copy(living, run_module):
     living.endless = set("ab")
     drain(living, run_module)
