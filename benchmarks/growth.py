@@ -8,7 +8,7 @@ The lab stays, with the inventory build/lab-growth/hosts.
 With NODES="3 16" PROTECTED="30 300", one run at each size adds highly available VMs until there are that many, and
 another adds one more. Those beyond the first PAUSED=300 are off. Then a member is drained and returns, and the last
 node reboots and is lost. That fails if a daemon is restarted, or another node is fenced. To leave the memory to the
-guests, this lab has no manager and no backups.
+guests, this lab has no manager and no backups, and their firmware halts at once.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ import yaml
 from _bench import ROOT, Bench, Object
 
 from tests.lab.harness import table
-from tests.lab.harness.basics import lab_py, wait
+from tests.lab.harness.basics import HALTING, SEABIOS, lab_py, wait
 from tests.lab.harness.machines import Machines
 from tests.lab.harness.repository import FOLDER, SERVER
 
@@ -105,6 +105,9 @@ def grow(bench: Bench, before: int, count: int) -> None:
         # Members boot apart from remote nodes, which have other packages.
         if size in (MEMBERS, count) or size % BATCH == 0:
             lab("up", size, VMS if before else RUNNING)
+    # SeaBIOS keeps a timer running even without a system. With 200 guests, that takes more than a core.
+    for name in Machines(HOSTS).nodes[before:] if PROTECTED else ():
+        Machines(HOSTS).run(name, f"{HALTING} > {SEABIOS}")
     if not (before or PROTECTED):
         Machines(HOSTS).run("console", f"mkdir -p {FOLDER}\n{SERVER}")
     bench.add(f"{count} nodes, first run", [measure("ansible-playbook", "playbooks/site.yml", changes=True)[0]], "s")
