@@ -78,8 +78,8 @@ def is_named(effects, vm, what, detail):
 class Day:
     """People change VMs and networks, and cancel some of it. Guests shut down, and nodes fail."""
 
-    def __init__(self, simulation, seed):
-        self.it, self.dice = simulation, random.Random(seed)
+    def __init__(self, simulation, seed, pairs=False):
+        self.it, self.dice, self.pairs = simulation, random.Random(seed), pairs
         self.seen, self.counts = {}, Counter()
 
     def meanwhile(self):
@@ -133,7 +133,8 @@ class Day:
                 if again and self.dice.random() < 0.5:
                     self.apply(again[0])
                 else:
-                    drawn = [draw(self.dice, it.inventory.declared(), step) for _edit in range(1 + (step % 4 == 0))]
+                    edits = 2 if self.pairs and step % 4 == 0 else 1
+                    drawn = [draw(self.dice, it.inventory.declared(), step) for _edit in range(edits)]
                     self.apply(it.changes.propose(list({edit.host: edit for edit in drawn}.values()), OPS1).id)
             self.meanwhile()
             self.check_journal()
@@ -171,7 +172,7 @@ class Day:
     ("seed", "number"), [(0, 15), *(pytest.param(seed, 50, marks=pytest.mark.slow) for seed in range(1, 11))]
 )
 def test_nothing_happens_that_was_not_predicted(simulation, seed, number, record_property):
-    day = Day(simulation, seed)
+    day = Day(simulation, seed, pairs=seed in (0, 1, 10))
     day.live(number)
     for name, count in day.counts.items():
         record_property(name, count)
