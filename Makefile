@@ -62,7 +62,7 @@ demo: venv ## create the lab, install a cluster on it and start some VMs; STORAG
 	$(MAKE) lab
 	$(if $(filter uml-ceph,$(LAB_DRIVER)-$(STORAGE)),install -D --mode=644 lab/uml_variables.yml $(UML_VARIABLES))
 	$(PLAYBOOK) playbooks/site.yml $(if $(filter qemu,$(LAB_DRIVER)),-e vm_cpu_model=host-model)
-	ansible nodes -i $(INVENTORY) -m ansible.builtin.script -a lab/kernel.sh > /dev/null
+	ansible nodes -i $(INVENTORY) -m ansible.builtin.script -a lab/kernel.sh
 	@echo 'Next steps: docs/handbook/$(if $(filter ceph,$(STORAGE)),first-evening.md,setup/mirrored.md)'
 
 examples: quick ## run the example of each module for users on that cluster, and leave it as it was
