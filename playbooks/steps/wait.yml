@@ -1,6 +1,6 @@
 ---
 - name: Wait for started VMs
-  hosts: "{{ ('vms' in groups and 'vm' in hostvars[groups['nodes'][0]]._site_work | default(['vm'])) | ternary('vms', []) }}"
+  hosts: "{{ [] if ansible_check_mode else query('cairn.hci.decided', 'started') }}" # Even a skipped task takes minutes with 1,000 hosts.
   gather_facts: false
   tasks:
     - name: Wait for started VMs

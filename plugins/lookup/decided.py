@@ -21,6 +21,7 @@ options:
         checks would refuse, so that it costs no further task. In a job of AWX, it first reads the files that
         M(cairn.hci.awx_job) has chosen.
       - V(awx) returns the hosts for that module.
+      - V(started) returns the hosts of the group C(vms) that the role vm has changed, and that run.
     type: list
     elements: str
     required: true
@@ -55,6 +56,19 @@ def registered(run: Run, name: str, key: str) -> Any:
     return next((result[key] for result in results if key in result), None)
 
 
+def started(run: Run) -> list[str]:
+    """Return the VMs that may be booting."""
+    results = (("_vm_cluster", "vm"), ("_vm_domains", "domain"))
+    found = {
+        vm["name"]
+        for node in run.group("nodes")
+        for name, kind in results
+        for vm in run.result_of(node, name).get("objects", {}).get(kind, ())
+        if vm["changed"] and vm.get("power") == "running"
+    }
+    return [name for name in run.group("vms") if name in found]
+
+
 class LookupModule(LookupBase):
     """Ansible's entry point."""
 
@@ -63,6 +77,8 @@ class LookupModule(LookupBase):
         (term,), run = terms, Run(variables)
         if term == "awx":
             return awx_job.servers_to_ask(variables)
+        if term == "started":
+            return started(run) if "hostvars" in variables else []
         if term != "starting":
             value = registered(run, *term.split(".")) or []
             return [value] if isinstance(value, str) else list(value)

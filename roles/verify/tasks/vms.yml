@@ -1,14 +1,8 @@
 ---
-# Once, because it looks at all nodes.
-- name: Find the VMs that were started
-  ansible.builtin.set_fact:
-    verify_started: "{{ _verify_changed_vms }}"
-  run_once: true
-
 # A task that is skipped would still cost a process for each VM.
-- name: Leave out the other VMs
+- name: Leave out the VMs that nobody can log in to
   ansible.builtin.meta: end_role
-  when: ansible_check_mode or inventory_hostname not in verify_started or _verify_wait | int <= 0
+  when: _verify_wait | int <= 0
 
 - name: Wait until this VM accepts logins
   ansible.builtin.wait_for_connection: &login

@@ -38,7 +38,3 @@ _verify_pooled: >-
 _verify_alone: >-
   {{ (hostvars[groups['nodes'][0]].cairn_plan.ovn | default({}, true)).networks | default({}) | dict2items
      | rejectattr('value.reached') | map(attribute='key') }}
-_verify_changed_vms: >-
-  {{ (groups['nodes'] | map('extract', hostvars) | map(attribute='_vm_domains', default={}) | map(attribute='objects.domain', default=[])
-      + groups['nodes'] | map('extract', hostvars) | map(attribute='_vm_cluster', default={}) | map(attribute='objects.vm', default=[]))
-     | flatten | selectattr('changed') | selectattr('power', 'defined') | selectattr('power', 'equalto', 'running') | map(attribute='name') | unique }}

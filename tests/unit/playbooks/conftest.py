@@ -19,6 +19,8 @@ PLAYBOOKS = sorted(
     for path in ROOT.glob(kind)
 )
 AWAY = {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1}
+# Only after a first play does the keyword hosts have hostvars.
+WAITING = [{"hosts": "nodes", "gather_facts": False}, {"import_playbook": str(ROOT / "playbooks/steps/wait.yml")}]
 FAKE = Path(__file__).with_name("fake_module.py")
 
 

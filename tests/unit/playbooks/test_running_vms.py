@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from .conftest import Play
+from .conftest import WAITING, Play
 
 DISKS = [{"name": f"{vm}.disk0", "pool": "vms", "state": "absent"} for vm in ("on", "off")]
 
@@ -39,5 +39,5 @@ def test_nobody_waits_for_a_login_that_cannot_come(play: Play) -> None:
         "_vm_cluster": {"objects": {"vm": [{"name": name, "changed": True, "power": "running"} for name in vms]}},
         "cairn_plan": {"ovn": None, "vms": {name: {"runs": name in ("ran", "restarted")} for name in vms}},
     }
-    done = play("playbooks/steps/wait.yml", {"nodes": {"hosts": {"a": node}}, "vms": {"hosts": vms}}, {})
+    done = play(WAITING, {"nodes": {"hosts": {"a": node}}, "vms": {"hosts": vms}}, {})
     assert re.findall(r"^(\w+) +: ok=", done.text, re.MULTILINE) == ["imported", "new", "restarted"], done.text

@@ -10,7 +10,7 @@ import pytest
 import yaml
 from ansible_collections.cairn.hci.plugins.plugin_utils.work.parts import parts_of
 
-from .conftest import Play
+from .conftest import WAITING, Play
 
 PLAYBOOKS = Path(__file__).resolve().parents[3] / "playbooks"
 SITE = PLAYBOOKS / "site.yml"
@@ -76,8 +76,8 @@ def test_only_started_vms_are_waited_for(play: Play) -> None:
     pinned = [started | {"name": "pinned"}]
     nodes = {"a": {"_vm_cluster": {"objects": {"vm": placed}}}, "b": {"_vm_domains": {"objects": {"domain": pinned}}}}
     vms = {"hosts": dict.fromkeys(("new", "old", "gone", "pinned")), "vars": {"vm_wait": 600}}
-    done = play("playbooks/steps/wait.yml", {"nodes": {"hosts": nodes}, "vms": vms}, {})
-    assert re.findall(r"^(\w+) +: ok=(\d)", done.text, re.MULTILINE) == [("new", "2"), ("pinned", "1")], done.text
+    done = play(WAITING, {"nodes": {"hosts": nodes}, "vms": vms}, {})
+    assert re.findall(r"^(\w+) +: ok=(\d)", done.text, re.MULTILINE) == [("new", "1"), ("pinned", "1")], done.text
 
 
 def test_libvirt_can_start_at_any_moment_of_the_first_run() -> None:
