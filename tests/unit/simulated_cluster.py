@@ -533,7 +533,7 @@ class Pacemaker:
     def __init__(self, cluster):
         self.cluster, self.nodes = cluster, list(cluster.nodes.values())
         self.quorum, self.maintenance, self.is_probing, self.migrations = True, False, False, 2
-        self.patches = 0
+        self.patches, self.electing = 0, False
         self.loop, self.fencing = Loop(cluster, None, self.plan), Loop(cluster, None, self.count)
         self.cib = Element("cib", {"have-quorum": "1", "dc-uuid": "1"})
         entries = SubElement(SubElement(self.cib, "configuration"), "nodes")
@@ -556,8 +556,10 @@ class Pacemaker:
             }
             for one in self.nodes
         }
-        sizes, quorum = {one.name: one.size for one in self.nodes}, self.quorum and not here.unclean
-        found = members.Members(nodes, sizes, quorum, self.maintenance, frozenset(nodes), self.migrations, self.cib)
+        sizes, quorum = {one.name: one.size for one in self.nodes}, self.quorum and not (here.unclean or self.electing)
+        found = members.Members(
+            nodes, sizes, quorum, self.maintenance, frozenset(nodes), self.migrations, self.cib, self.electing
+        )
         self.cluster.call(0.01)
         return found
 
@@ -572,8 +574,16 @@ class Pacemaker:
 
     def patch(self, _before, after):
         self.cib, self.patches = after, self.patches + 1
+        self.follow()
+
+    def set_attribute(self, *arguments):
+        self.cib = copy.deepcopy(self.cib)
+        set_attribute(self.cib, *arguments)
+        self.follow()
+
+    def follow(self):
         for node in self.nodes:
-            node.standby = in_standby(after, node.name)
+            node.standby = in_standby(self.cib, node.name)
         self.cluster.stir()
 
     def count(self):
@@ -881,6 +891,7 @@ def install(monkeypatch, current):
             "sections": lambda *_names: None,
             "query": lambda *_options: copy.deepcopy(current().pacemaker.cib),
             "patch": partial(of_pacemaker, "patch"),
+            "set_attribute": partial(of_pacemaker, "set_attribute"),
             "is_idle": lambda _shown: current().pacemaker.loop.seen == current().changes,
             "wait_ready": lambda _seconds: None,
         },

@@ -8,7 +8,6 @@ Private to the collection.
 
 from __future__ import annotations
 
-import copy
 import time
 from collections.abc import Iterator
 from contextlib import closing
@@ -20,7 +19,7 @@ from ...engines.libvirt.cpu import failing_moves
 from ...engines.pools.names import PROOF
 from ...engines.store import opener
 from ..pacemaker import cli, sleep
-from ..pacemaker.attributes import attributes, set_attribute
+from ..pacemaker.attributes import attributes
 from ..pacemaker.cib import STANDBY
 from . import drain, ownership, rules, stored
 from .copies import copy_blockers
@@ -177,13 +176,17 @@ class ClusterNodes(Resource):
                 new[wanted["availability"]].add(wanted["name"])
         gone = {wanted["name"] for _current, wanted, _changes in work if wanted["state"] == "absent"}
         back = new["active"] | new["returning"] | gone
-        values = {wanted["name"]: dict(wanted["attributes"] or {}) for _current, wanted, _changes in work}
+        for _current, wanted, _changes in work:
+            for key, value in (wanted["attributes"] or {}).items():
+                cli.set_attribute(wanted["name"], key, None if value is None else str(value))
         # First, or a node would go on with letting go of its VMs.
-        self.set_attributes({name: own | ({STANDBY: None} if name in back else {}) for name, own in values.items()})
+        for name in sorted(back):
+            cli.set_attribute(name, STANDBY, None)
         if back or new["drained"]:
             owner = ownership.of_lock() if self.params.get("cancel_on_exit") else ""
             empty = stored.order(lambda table: self.change(table, new, gone, owner or ownership.unique(for_nodes=True)))
-            self.set_attributes({name: {STANDBY: "on"} for name in empty})
+            for name in sorted(empty):
+                cli.set_attribute(name, STANDBY, "on")
         for name in sorted(gone):
             cli.ask_pacemaker("crm_node", "--force", "--remove", name)
 
@@ -199,17 +202,3 @@ class ClusterNodes(Resource):
         for name, to in drain.returns(table, members, new["returning"], now).items():
             rules.ask(table, name, to, owner, now)
         return {name for name in new["drained"] if not table.node(name).drain}
-
-    @staticmethod
-    def set_attributes(values: dict[str, Object]) -> None:
-        """Set or remove permanent attributes of nodes, in one patch."""
-
-        def changed(cib: ET.Element) -> ET.Element:
-            made = copy.deepcopy(cib)
-            for name, own in values.items():
-                for key, value in own.items():
-                    set_attribute(made, name, key, None if value in (None, "") else str(value))
-            return made
-
-        if any(values.values()):
-            cli.amend(changed)

@@ -50,6 +50,7 @@ class Members:
     migrations: int = 0  # in which a node takes part at a time; 0 is any number
     # The nodes and the properties of the CIB.
     cib: Element = field(default_factory=lambda: Element("cib"), compare=False, repr=False)
+    electing: bool = False  # Without a DC, nobody can tell whether there is a quorum.
 
     def obstacle(self, name: str) -> str:
         """Return why a node can't take VMs; empty if it can."""
@@ -84,7 +85,8 @@ def members_of(cib: Element, shown: Element) -> Members:
             node["failed"] = True
     quorum = shown.find("summary/current_dc[@present='true'][@with_quorum='true']") is not None
     limit = max(int(sleep.cluster_property(cib, "migration-limit", "0")), 0)
-    return Members(nodes, sizes, quorum, cli.in_maintenance(shown), frozenset(voters), limit, cib)
+    electing = shown.find("summary/current_dc[@present='false']") is not None
+    return Members(nodes, sizes, quorum, cli.in_maintenance(shown), frozenset(voters), limit, cib, electing)
 
 
 def read_members() -> Members:

@@ -120,6 +120,11 @@ def amend(change: Callable[[ET.Element], ET.Element]) -> None:
             return
 
 
+def set_attribute(node: str, name: str, value: str | None) -> None:
+    """Set or remove a permanent attribute of a node. A patch of the nodes would make Pacemaker 3 elect its DC again."""
+    ask_pacemaker("crm_attribute", f"--node={node}", f"--name={name}", f"--update={value}" if value else "--delete")
+
+
 def monitor() -> ET.Element:
     """Return nodes, resources and failures, as crm_mon reports them."""
     return ET.fromstring(ask_pacemaker("crm_mon", "--one-shot", "--inactive", "--output-as=xml"))

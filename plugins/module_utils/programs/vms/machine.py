@@ -89,9 +89,8 @@ class Machine:
         return read_members()
 
     def set_standby(self, *, standby: bool) -> None:
-        """Begin or end the standby of this node. A patch of the nodes would make Pacemaker 3 elect its DC again."""
-        change = ("--update", "on") if standby else ("--delete",)
-        cli.ask_pacemaker("crm_attribute", "--node", self.node, "--name", STANDBY, *change)
+        """Begin or end the standby of this node."""
+        cli.set_attribute(self.node, STANDBY, "on" if standby else None)
 
     def failed_resources(self) -> set[str]:
         """Return the nodes whose resources have failed on this one."""

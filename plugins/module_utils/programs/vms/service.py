@@ -64,11 +64,15 @@ class Service:
         self.complaint = str(error)
 
     def members(self) -> Members | None:
-        """Return what Pacemaker says; None if it doesn't answer. A node that may be fenced must not complete a copy."""
+        """Return what Pacemaker says; None if it doesn't answer, or elects its DC.
+
+        A node that may be fenced must not complete a copy.
+        """
         if self.known is None or self.machine.clock() > self.asked + MEMBERS_SECONDS:
+            self.answered = self.machine.clock() if self.known else self.answered
             try:
-                self.known = self.machine.members()
-                self.answered = self.machine.clock()
+                found = self.machine.members()
+                self.known = None if found.electing else found
             except (ResourceError, ParseError) as error:
                 self.known = None
                 self.complain(error)

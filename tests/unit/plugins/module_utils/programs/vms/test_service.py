@@ -236,6 +236,49 @@ def test_a_vm_whose_source_is_lost_starts_on_its_target_and_a_run_knows_of_that(
     assert (living.at["a"], watch.problems()) == ("node3", ["a did not migrate to node3: node1 was lost."])
 
 
+def elect(cluster, seconds):
+    cluster.pacemaker.electing = True
+    cluster.stir()
+    cluster.run(seconds)
+    cluster.pacemaker.electing = False
+    cluster.stir()
+
+
+def test_a_request_waits_for_the_election_of_the_dc(living):
+    living.ask(a="node2")
+    elect(living, 15)
+    living.run()
+    assert (living.at["a"], living.starts) == ("node2", [])
+
+
+@pytest.mark.parametrize(("seconds", "node"), [(3, "node2"), (15, "node1")])
+def test_a_copy_outlasts_only_a_short_election(living, seconds, node):
+    copying(living, a="node2")
+    elect(living, seconds)
+    living.endless.clear()
+    living.run()
+    assert (living.at["a"], living.starts) == (node, [])
+
+
+def test_a_node_that_shuts_down_during_an_election_migrates_its_vms(living):
+    copying(living, a="node2")
+    living.nodes["node1"].shutdown = True
+    living.run(5)
+    elect(living, 3)
+    living.endless.clear()
+    living.run()
+    assert (living.at["a"], living.starts) == ("node2", [])
+
+
+def test_a_drain_and_its_end_cause_no_election(living, run_module):
+    """A patch of the nodes does, and with 16 of them it takes more than ten seconds."""
+    drain(living, run_module)
+    living.run()
+    run_module("cluster_node", name="node1", availability="returning")
+    living.run()
+    assert (living.at["a"], living.pacemaker.patches) == ("node1", 0)
+
+
 def test_a_node_without_quorum_does_not_name_the_lost_one(living):
     copying(living, a="node3")
     watch, state = progress.Watch(0), underway.look(0)
