@@ -22,6 +22,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.cluster.capacity.model i
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha import (
     bell,
     members,
+    migration,
     orders,
     outcome,
     ownership,
@@ -912,7 +913,7 @@ def install(monkeypatch, current):
     for module, names in replaced.items():
         for name, value in names.items():
             monkeypatch.setattr(module, name, value)
-    for module in (stored, agent, verdicts, orders, outcome, underway):
+    for module in (stored, agent, verdicts, orders, outcome, underway, migration):
         monkeypatch.setattr(module, "time", clock)
     for module in (members, verdicts):
         monkeypatch.setattr(module, "ThreadPoolExecutor", lambda _workers: nullcontext(Inline()))
