@@ -178,7 +178,7 @@ class ClusterNodes(Resource):
         back = new["active"] | new["returning"] | gone
         for _current, wanted, _changes in work:
             for key, value in (wanted["attributes"] or {}).items():
-                cli.set_attribute(wanted["name"], key, None if value is None else str(value))
+                cli.set_attribute(wanted["name"], key, None if value in (None, "") else str(value))
         # First, or a node would go on with letting go of its VMs.
         for name in sorted(back):
             cli.set_attribute(name, STANDBY, None)
