@@ -29,3 +29,5 @@ minor_changes:
 bugfixes:
   - ha - A node that paused during a failover shut down the VMs that it had just started.
   - ha - A failed start kept a VM that ran again from failing over to that node for ten minutes.
+  - ha - A migration failed with "no quorum" while Pacemaker elected its DC, which the end of a drain could cause.
+  - preflight - The plan called a highly available VM that is off "new", and "absent" if the run would remove it.

@@ -302,6 +302,7 @@ class VmSummary(TypedDict):
     memory: str  # vm_memory
     vcpus: int  # vm_vcpus
     address: str | None  # ansible_host, if that is an address
+    exists: bool  # it has a definition, in the store or on a node
     defined_on: list[str]  # the nodes that have its domain now
     runs: bool  # it runs or is paused now
     unplugged: bool  # it is a copy without cloud-init, and the inventory doesn't plug its cables in

@@ -58,10 +58,10 @@ def fate(vm: VmSummary) -> str:
     """What happens to a VM, as far as the facts tell."""
     there = vm["defined_on"]
     if vm["state"] == "absent":
-        return "removed" if there else "absent"
-    if not there:
+        return "removed" if vm["exists"] else "absent"
+    if not vm["exists"]:
         return "new"
-    if vm["node"] not in there and not vm["ha"]:
+    if there and vm["node"] not in there and not vm["ha"]:
         return f"moves from {', '.join(there)}"
     changes = [f"changes {', '.join(vm['changes'])}"] if vm["changes"] else []
     stops = ["shuts down"] if vm["runs"] and vm["power"] == "stopped" else []

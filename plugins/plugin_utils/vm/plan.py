@@ -497,6 +497,7 @@ class VmPlan:
             "memory": vm.get("vm_memory"),
             "vcpus": vm.get("vm_vcpus"),
             "address": str(vm.address) if vm.address else None,
+            "exists": vm.name in self.inventory.once(past.defined),
             "defined_on": sorted(there),
             "runs": self.runs(vm),
             "unplugged": copies.may_be_unplugged(vm, self.inventory),

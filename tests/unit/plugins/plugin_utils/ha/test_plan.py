@@ -329,6 +329,15 @@ def test_a_vm_that_runs_is_shown_where_it_is(cluster: Any) -> None:
     assert any(line.startswith("db1 - new ") for line in text)
 
 
+@pytest.mark.parametrize(
+    ("variables", "fate"), [({}, "starts"), ({"vm_power": "stopped"}, "unchanged"), ({"vm_state": "absent"}, "removed")]
+)
+def test_a_vm_that_is_off_is_not_new(cluster: Any, variables: dict[str, str], fate: str) -> None:
+    cluster.facts["node1"]["vm_macs"] = {"web1": []}
+    cluster.hosts["web1"] |= variables
+    assert plan_text.fate(cluster.plan()["vms"]["web1"]) == fate
+
+
 @pytest.mark.parametrize("monitors", [["node1", "node4", "node5"], ["node1"]])
 def test_one_member_with_a_monitor_could_not_be_fenced(world: Any, monitors: list[str]) -> None:
     world.grow(5)
