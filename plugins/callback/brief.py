@@ -78,9 +78,9 @@ class CallbackModule(Default):
         show_warnings(super(), result)
 
     def _dump_results(self, result: Any, *others: Any, **options: Any) -> Any:
-        """Leave out the records of problems without -v: the message has their sentences."""
-        hidden = "problems" if self.brief and "msg" in result else None
-        return super()._dump_results({key: result[key] for key in result if key != hidden}, *others, **options)
+        """Without -v, leave out the records of problems, and the places of all VMs: the message has what matters."""
+        hidden = ("problems", "settled") if self.brief and "msg" in result else ()
+        return super()._dump_results({key: result[key] for key in result if key not in hidden}, *others, **options)
 
     def show_message(self, result: Any) -> None:
         """Show the warnings of a hidden result, and a message that is meant for people, as from debug."""

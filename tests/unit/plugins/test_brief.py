@@ -53,6 +53,14 @@ def test_a_warning_is_shown_even_if_nothing_changes(run_plays: Callable[..., str
     assert "the disk is old" in " ".join(output.split())
 
 
+def test_a_failed_wait_does_not_list_all_vms(run_plays: Callable[..., str], tmp_path: Path) -> None:
+    (tmp_path / "library").mkdir()
+    answer = json.dumps({"failed": True, "msg": "web1 stays", "settled": {"vms": {"web2": "node1"}}})
+    (tmp_path / "library/wait.sh").write_text(f"#!/bin/sh\n# WANT_JSON\necho '{answer}'\n")
+    output = run_plays([{"hosts": "localhost", "gather_facts": False, "tasks": [{"wait": {}, "ignore_errors": True}]}])
+    assert ("web1 stays" in output, "web2" in output) == (True, False)
+
+
 def test_a_host_that_may_be_away_is_not_an_alarm(run_plays: Callable[..., str]) -> None:
     away = {"name": "away", "ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1}
     plays = [
