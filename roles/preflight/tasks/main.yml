@@ -73,4 +73,6 @@
 
 - name: Check the disks of the VMs to remove
   ansible.builtin.include_tasks: removal.yml
-  when: cairn_plan.disks_absent | length > 0 and cairn_plan.ceph is not none and _preflight_readers | length > 0
+  when:
+    - cairn_plan.disks_absent | length > 0 and cairn_plan.ceph is not none
+    - _preflight_readers | length > 0 # Behind an "and", it would always be evaluated, with the facts of all nodes.

@@ -64,7 +64,7 @@
   ansible.builtin.debug:
     msg: "{{ _vm_effects }}"
   run_once: true
-  when: _vm_predicts and _vm_effects | length > 0
+  when: [_vm_predicts, _vm_effects | length > 0]
 
 - name: Show which changes need a restart
   ansible.builtin.debug:
