@@ -12,6 +12,7 @@ import time
 from collections.abc import Mapping
 from contextlib import nullcontext, suppress
 from dataclasses import replace
+from typing import Any
 
 from ...base import calls
 from ...base.resource import Object, ResourceError
@@ -21,6 +22,8 @@ from . import stamps
 from .claiming import TOUCHED, on_behalf_of, say_spared
 from .claims import claim
 from .conflicts import Operation
+
+DEFINING = ("vm", "domain")
 
 
 def wish_of(params: Object) -> stamps.Wish:
@@ -39,6 +42,11 @@ def refuse_outdated(wish: stamps.Wish, vms: Mapping[str, Operation]) -> bool:
     return bool(newer)
 
 
+def of_note(module: str, objects: Any) -> Any:
+    """Leave out the VMs about which there is nothing to say: Ansible copies a result several times for each node."""
+    return [vm for vm in objects if vm["changed"] or "restart_required" in vm] if module in DEFINING else objects
+
+
 def make_calls(steps: list[Object], check_mode: bool) -> Object:
     """Return what the steps have done, up to the first that fails."""
     found: Object = {"changed": False, "diff": [], "objects": {}, "said": [], "warnings": []}
@@ -52,7 +60,7 @@ def make_calls(steps: list[Object], check_mode: bool) -> Object:
         if result["changed"] and "diff" in result:
             found["diff"].append({"module": step["module"]} | result["diff"])
         if step["returns"]:
-            found["objects"][step["module"]] = result[step["returns"]]
+            found["objects"][step["module"]] = of_note(step["module"], result[step["returns"]])
     return found
 
 

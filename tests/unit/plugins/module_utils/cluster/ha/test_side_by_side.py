@@ -59,6 +59,12 @@ def apart(there):
     return [name for name, vm in there.cluster.table.vms.items() if vm.terms.apart]
 
 
+def test_the_result_only_has_the_vms_that_have_changed(steps):
+    steps(a={"power": "running"}, b={"power": "stopped"})
+    result = steps(a={"power": "running"}, b={"power": "running"})
+    assert [vm["name"] for vm in result["objects"]["vm"]] == ["b"]
+
+
 def test_a_removal_does_not_stop_a_vm_that_is_started_meanwhile(steps, there, request, monkeypatch):
     steps(a={"power": "running"}, b={"power": "stopped"})
     wait_for, start = vms.Vms.wait_for, request.getfixturevalue("switch")
