@@ -1,3 +1,0 @@
----
-bugfixes:
-  - remove_node.yml - It no longer starts a VM that somebody has shut down.
