@@ -6,7 +6,7 @@ release_summary: |
   To upgrade from 1.2.0, while the VMs keep running:
 
   1. With the old release, finish any rollback, restore, renaming or disk move that was interrupted.
-  2. Run ``pip install -r requirements.txt``, and go through the porting guide below. Above all, list the other machines that use the nodes' ports in
+  2. Run ``pip install -r requirements.txt``, and go through the porting guide below. In particular, list the other machines that use the nodes' ports in
      ``network_firewall``, and delete constraints of your own on ``vm-NAME``.
   3. Run ``site.yml --check --diff``, which names what it no longer accepts, then ``site.yml`` on all nodes. There is no way back to 1.x.
   4. Run ``awx.yml`` again if you use AWX, and update ``cairn`` on your own machines.
@@ -212,7 +212,7 @@ minor_changes:
     removed VMs, and the files of an export can be downloaded.
   - >-
     ha - With ``threshold`` in ``ha_balance``, the cluster balances itself whenever an imbalance has lasted for ``hold_minutes``. ``vm_balance: false``
-    exempts a VM.
+    leaves a VM out.
   - >-
     ha - A live migration aims at a pause of 20 ms instead of 300, and only allows a longer one for a guest that needs it.
   - >-
@@ -233,7 +233,8 @@ minor_changes:
   - >-
     pools - An array with an iSCSI target for each port gets all its paths; write such portals as ``ADDRESS/TARGET``.
   - >-
-    pools - A snapshot of a large disk on NFS no longer stops its VM for minutes. An older disk gains that when its VM next starts or migrates, or, with
+    pools - A snapshot of a large disk on NFS no longer stops its VM for minutes. For an older disk, this takes effect when its VM next starts or migrates,
+    or, with
     ``vm_node`` or ``vm_ha: false``, at the first start after a change of its disks.
   - >-
     pools - A mirrored disk catches up five times as fast. ``copy_timeout`` of ``vm/pair.yml`` only counts while nothing is copied.
@@ -351,7 +352,7 @@ bugfixes:
     manager - Create, Apply and Remove could carry out what a form had said a moment before. What you typed now outlasts a failed request, a new login and a
     second tab.
   - >-
-    manager - After Ceph's monitors had lost their quorum, it could show the old state for ever. What it has not heard lately is now shown as unknown. A
+    manager - After Ceph's monitors had lost their quorum, it could show the old state indefinitely. What it has not heard lately is now shown as unknown. A
     control character in a problem made Prometheus reject all its metrics.
   - >-
     manager - The estimate of what the loss of a node would mean follows strict ``vm_apart`` and ``vm_together``, and leaves out VMs that are being stopped.
