@@ -325,6 +325,9 @@ bugfixes:
     pools - A device with another sector size than the rest of its pool is refused before it is erased. A SAS disk that is not ready counts as one that
     doesn't answer, and an NVMe disk that is only hot doesn't count as failing.
   - >-
+    preflight - While a node was drained, a new ``vm_nodes`` or strict ``vm_apart`` could shut down a VM for which only that node had a place. Such a run is
+    now refused.
+  - >-
     preflight - The plan called a highly available VM that is off "new", and "absent" if the run would remove it.
   - >-
     preflight - It refuses a WWID that is cut off, and an address such as ``192.168.010.020``, which the resolver reads as another one. It refuses a new VM

@@ -123,19 +123,18 @@ class SpareCapacity:
                 among=tuple(sorted(bond.vms)),
             )
 
-    def crowded_out(self) -> list[str]:
+    def crowded_out(self, drained: frozenset[str] = frozenset()) -> list[str]:
         """The running VMs that find no room: they can't stay, and the cluster moves no others for them."""
         settled = (single for single, vm in zip(self.singles, self.vms, strict=True) if vm.settled)
-        rooms, running, displaced = Rooms(self.nodes), inseparable(settled, self.bonds), []
-        for group in sorted(running, key=lambda group: -group.memory):
-            if group.runs_on(group.node) and rooms.holds(group, group.node):
+        rooms, displaced = Rooms(self.nodes), []
+        for group in hardest_first(inseparable(settled, self.bonds), self.nodes):
+            has_room = group.runs_on(group.node) and rooms.holds(group, group.node)
+            if has_room and not (group.apart and rooms.rivals(replace(group, node=NOWHERE), group.node)):
                 rooms.take(group, group.node)
             else:
                 displaced.append(group)
-        if not displaced:
-            return []
-        # Only the first one keeps them apart from the VMs that stay.
-        return homeless(running, self.nodes) or homeless(displaced, rooms.left())
+        ways = (rooms.places(displaced, drained, spread=spread) for spread in (True, False))
+        return min(([name for one, node in way if not node for name in one.names] for way in ways), key=len)
 
     def alone(self) -> Iterator[tuple[str, str]]:
         """The VMs that only one node can run, and why. Those with local disks are meant to be so."""
@@ -200,7 +199,7 @@ class SpareCapacity:
                     "fewer, add nodes, or accept the risk with ha_spare: false."
                 )
 
-    def check(self, *, spare: bool, across_domains: bool) -> list[tuple[str, str]]:
+    def check(self, drained: frozenset[str], *, spare: bool, across_domains: bool) -> list[tuple[str, str]]:
         """All problems, as pairs of host and sentence. `spare`: there must be room after the loss of any one node."""
         if wrong := [*self.contradictions(), *self.too_many()]:
             return [("", text) for text in wrong]
@@ -210,6 +209,9 @@ class SpareCapacity:
                 "memory for QEMU); make room with vm/migrate.yml, make VMs smaller or fewer, or add a node."
             )
             return [("", text)]
+        if drained and (without := self.crowded_out(drained)):
+            text = f"{some(without)} must move, but no other node has a place while {some(sorted(drained))}"
+            return [("", f"{text} {'are' if len(drained) > 1 else 'is'} drained; run playbooks/undrain.yml first.")]
         if not spare:
             return []
         if single := list(self.alone()):

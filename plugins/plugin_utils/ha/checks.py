@@ -261,7 +261,8 @@ def check_room(inventory: Inventory, vms: list[VmNeeds], nodes: list[NodeSize], 
         # Without a member that is lost, its spare room is in use.
         spare = inventory.cluster("ha_spare") and not inventory.absent
         capacity = SpareCapacity(nodes, vms, affinities(inventory))
-        for host, text in capacity.check(spare=spare, across_domains=inventory.across_domains):
+        drained = frozenset(name for name, peer in known(inventory, "peers").items() if peer.get("drained"))
+        for host, text in capacity.check(drained, spare=spare, across_domains=inventory.across_domains):
             problems.add(host, text)
 
 

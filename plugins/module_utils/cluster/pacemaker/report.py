@@ -74,13 +74,15 @@ def _status(root: Path) -> ET.Element:
 
 
 def peers(shown: ET.Element) -> Object:
-    """Return all nodes as Pacemaker sees them: whether each is online, and its permanent attributes."""
+    """Return all nodes as Pacemaker sees them: whether each is online or drained, and its permanent attributes."""
     attributes = {
         node.get("name"): {one.get("name"): one.get("value") for one in node.iterfind("attribute")}
         for node in shown.iterfind("node_attributes/node")
     }
     online = {node.get("name", ""): node.get("online") == "true" for node in shown.iterfind("nodes/node")}
     found: Object = {name: {"online": there, "attributes": attributes.get(name, {})} for name, there in online.items()}
+    for node in shown.iterfind("nodes/node[@online='true'][@standby='true']"):
+        found[node.get("name", "")]["drained"] = True
     # crm_mon leaves out the attributes of nodes that are offline.
     if shown.find("nodes/node[@online='false'][@standby='true']") is not None:
         for name in sleep.in_stage(ET.fromstring(output("cibadmin", "--query") or "<none/>"), *sleep.OUT):

@@ -397,3 +397,34 @@ def test_a_running_vm_only_has_to_move_if_there_is_a_gap_for_it(cluster: Any, ho
         facts["domains"] = [*facts["domains"], domain(name, memory=size * GIB)]
     cluster.hosts["db"]["vm_nodes"] = ["node2", "node3"]
     assert ["No node has room for db" in one for one in cluster.judge()[0]] == [True] * refused
+
+
+APART = {"vm_apart": ["db"], "vm_affinity_strict": True}
+
+
+@pytest.mark.parametrize(
+    ("homes", "rule", "drained", "refused"),
+    [
+        ("112", APART, "node3", True),
+        ("112", APART, "", False),
+        ("11", APART, "node3", False),
+        ("123", APART, "node3", False),
+        ("11", APART | {"vm_memory": "20GiB"}, "", False),
+        ("1", {"vm_nodes": ["node3"]}, "node3", True),
+        ("1", {"vm_nodes": ["node3"]}, "node2", False),
+        ("3", {"vm_nodes": ["node3"]}, "node3", False),
+    ],
+)
+def test_a_new_rule_stops_no_vm_that_only_a_drained_node_could_take(cluster, homes, rule, drained, refused):
+    cluster.groups["vms"] = [f"db{number}" for number in range(len(homes))]
+    for name, home in zip(cluster.groups["vms"], homes, strict=True):
+        cluster.hosts[name] = {"vm_memory": "1GiB", "vm_vcpus": 1} | rule
+        facts = cluster.facts[f"node{home}"]
+        facts["domains"] = [*facts["domains"], domain(name, memory=20 * GIB if "vm_memory" in rule else GIB)]
+    for name, facts in cluster.facts.items():
+        cluster.hosts[name]["ha_spare"] = False
+        facts["ha"]["peers"] = {
+            one: {"online": True, "attributes": {}, "drained": one == drained} for one in cluster.facts
+        }
+    found = cluster.judge()[0]
+    assert ["while node3 is drained; run playbooks/undrain.yml first" in one for one in found] == [True] * refused

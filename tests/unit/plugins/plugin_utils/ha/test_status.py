@@ -6,10 +6,11 @@ import os
 from copy import deepcopy
 from pathlib import Path
 from typing import Any
+from xml.etree.ElementTree import fromstring
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.health.pacemaker import ha_problems
-from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.report import corosync, report
+from ansible_collections.cairn.hci.plugins.module_utils.cluster.pacemaker.report import corosync, peers, report
 from ansible_collections.cairn.hci.plugins.module_utils.engines.node.system import neighbours, watchdogs
 from ansible_collections.cairn.hci.plugins.module_utils.engines.pools.ceph.lock import stale_locks
 
@@ -228,3 +229,9 @@ def test_whether_the_daemon_of_a_remote_node_runs(tmp_path: Path) -> None:
 def test_the_services_of_a_kind_of_node(tmp_path: Path, services: list[str]) -> None:
     write_files(tmp_path, {f"usr/lib/systemd/system/{name}": "" for name in (*services, "pacemaker.service.wants")})
     assert report(tmp_path)["services"] == services
+
+
+def test_a_node_reports_which_others_are_drained():
+    nodes = '<node name="a" online="true" standby="true"/><node name="b" online="true" standby="false"/>'
+    found = peers(fromstring(f"<pacemaker-result><nodes>{nodes}</nodes></pacemaker-result>"))
+    assert [name for name, one in found.items() if one.get("drained")] == ["a"]
