@@ -328,6 +328,8 @@ bugfixes:
     preflight - While a node was drained, a new ``vm_nodes`` or strict ``vm_apart`` could shut down a VM for which only that node had a place. Such a run is
     now refused.
   - >-
+    ovn - A cluster that had given a VM to another one answered for its floating address until ``site.yml`` ran.
+  - >-
     preflight - The plan called a highly available VM that is off "new", and "absent" if the run would remove it.
   - >-
     preflight - It refuses a WWID that is cut off, and an address such as ``192.168.010.020``, which the resolver reads as another one. It refuses a new VM

@@ -8,7 +8,7 @@ Private to the collection.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from contextlib import closing, suppress
 
 from ...base.resource import Change, NotInstalled, Object, Resource, ResourceError, converge, warn
@@ -72,6 +72,29 @@ def floating_address(router: str | None, addresses: list[str], there: dict[str, 
     rows = [there[f"NAT {mark}"] for mark in marks if f"NAT {mark}" in there]
     translated = [row for row in rows if row["type"] == "dnat_and_snat" and row["logical_ip"] in addresses]
     return translated[0]["external_ip"] if translated else None
+
+
+def without_floating(vms: Collection[str], there: dict[str, Object]) -> dict[str, Object | None]:
+    """The changes of the routers that take the floating addresses from some VMs."""
+    ports = [row for key, row in there.items() if key.startswith("Logical_Switch_Port ")]
+    ports = [row for row in ports if row["external_ids"].get("vm") in vms]
+    found: dict[str, Object | None] = {}
+    for key, router in ((key, row) for key, row in there.items() if key.startswith("Logical_Router ")):
+        behind = (row for row in ports if f"{router['name']}/{row['external_ids']['network']}" in router["ports"])
+        inside = {address for row in behind for address in row["addresses"][0].split()}
+        kept = [mark for mark in router["nat"] if there.get(f"NAT {mark}", {}).get("logical_ip") not in inside]
+        if kept != router["nat"]:
+            found[key] = {"nat": kept}
+    return found
+
+
+def withdraw_floating(vms: Collection[str]) -> None:
+    """Stop answering for the floating addresses of VMs that another cluster gets. That must not hold them up."""
+    try:
+        with suppress(NotInstalled), closing(Northbound()) as database:
+            database.write(without_floating(vms, database.read()))
+    except ResourceError as error:
+        warn(f"Run site.yml, or this cluster may still answer for floating addresses of {', '.join(vms)}: {error}")
 
 
 class IsolatedNetworks(Resource):

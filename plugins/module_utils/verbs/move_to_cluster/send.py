@@ -29,6 +29,7 @@ from ...engines.libvirt import cpu
 from ...engines.libvirt.connection import binding, connect, explained
 from ...engines.libvirt.from_xml import disks_of
 from ...engines.libvirt.migration_progress import progress_line
+from ...engines.ovn.network import withdraw_floating
 from ...engines.pools.names import ADDRESSES, split
 from ...engines.pools.storage import Storage
 from ...engines.store.interface import Store
@@ -237,6 +238,8 @@ def send(params: Object, check_mode: bool) -> Object:
         return {"changed": False, "stage": Stage.KEPT.value, "ticket": "", "node": ""}
     if move.stage == Stage.GIVEN and not check_mode:
         switch(move.vm, off=True)
+    if move.stage == Stage.LEFT and not check_mode:
+        withdraw_floating([move.vm])
     ticket = "" if move.stage == Stage.LEFT else to_ticket(move)
     found = {"changed": move != before, "stage": str(move.stage), "ticket": ticket, "node": move.target}
     return found | {"variables": move.details.get("variables", {})}

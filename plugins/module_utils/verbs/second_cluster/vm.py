@@ -22,6 +22,7 @@ from ...cluster.sites.record import RECORD, Held, put_json, read_side, reason_to
 from ...cluster.sites.site import SECONDS, OtherSite, load_settings, other_site
 from ...cluster.vms import registry
 from ...engines.ceph.connection import read_omap
+from ...engines.ovn.network import withdraw_floating
 from ...engines.pools.ceph.read import Pools, RbdResource, open_image
 from ...engines.store.ceph import CephStore
 from .guard import ANSWERS, contact, remember_contact
@@ -207,6 +208,8 @@ class MirroredVms(ClaimsFirst, RbdResource):
             # Not in the plan, because check mode comes before the VM is shut down.
             if wanted["role"] == "secondary":
                 self.await_unused(here.get(wanted["name"], []), RELEASE_SECONDS)
+        if given := [wanted["name"] for _current, wanted, _changes in work if wanted["role"] == "secondary"]:
+            withdraw_floating(given)
         super().apply_all(work)
         if self.params["lost"] or any(change.action == "promote" for _c, _w, changes in work for change in changes):
             remember_contact(ANSWERS)

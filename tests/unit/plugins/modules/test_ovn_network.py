@@ -12,6 +12,7 @@ from typing import Any
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.base.module import SilentModule
 from ansible_collections.cairn.hci.plugins.module_utils.engines.ovn.database import Northbound
+from ansible_collections.cairn.hci.plugins.module_utils.engines.ovn.network import withdraw_floating
 from ansible_collections.cairn.hci.plugins.module_utils.engines.ovn.port import port_name
 from ansible_collections.cairn.hci.plugins.module_utils.engines.ovn.report import describe_networks
 from ansible_collections.cairn.hci.plugins.module_utils.engines.ovn.rows import router_mac
@@ -301,3 +302,19 @@ def test_a_lost_member_of_the_databases_is_reported(
     settings.write_text(settings.read_text().replace('sb.socket"', 'sb.socket,tcp:127.0.0.9:1"'))
     assert run_module("ovn_info", wait=0)["ovn"]["lost"] == ["127.0.0.9"]
     assert run_module("ovn_info", wait=0, ignore=["127.0.0.9"])["ovn"]["lost"] == []
+
+
+def test_a_vm_that_is_given_away_loses_its_floating_address_and_nothing_else(configure):
+    """Behind a second router, another VM has the same address."""
+    web1, web2, db1 = PLAN["ports"]
+    twin = port("twin", "52:54:00:00:00:09", "copy", address="10.1.0.9", floating="192.0.2.61")
+    others = [web2 | {"floating": "192.0.2.62"}, db1, twin]
+    more = {
+        "networks": PLAN["networks"] | {"copy": network(["10.1.0.0/24"], router="other", reached=False)},
+        "routers": PLAN["routers"] | {"other": PLAN["routers"]["main"] | {"addresses": ["192.0.2.51/24"]}},
+    }
+    configure(ports=[web1 | {"address": "10.1.0.9"}, *others], **more)
+    assert "NAT 192.0.2.60" in rows()
+    for _repetition in range(2):
+        withdraw_floating(["web1", "unknown"])
+        assert not configure(ports=[web1 | {"address": "10.1.0.9", "floating": None}, *others], **more)["changed"]

@@ -6,6 +6,7 @@ import random
 
 import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.operations import custody
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.move_to_cluster import send
 
 from .world import FAULTS, HARMLESS, RUNNING, VM, World
 
@@ -34,6 +35,13 @@ def test_a_move_there_and_back_restarts_nothing(monkeypatch):
         assert world.move()
         assert (world.source.guest, world.target.guest, world.restarts) == (None, RUNNING, 0)
         world.turn()
+
+
+def test_the_floating_address_is_withdrawn_once_the_vm_runs_elsewhere(monkeypatch):
+    world, withdrawn = World(monkeypatch, {}), []
+    monkeypatch.setattr(send, "withdraw_floating", lambda vms: withdrawn.append((vms, world.target.guest)))
+    assert world.move()
+    assert withdrawn == [([VM], RUNNING)]
 
 
 @pytest.mark.parametrize("fault", FAULTS)

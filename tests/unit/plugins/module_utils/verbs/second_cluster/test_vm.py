@@ -8,6 +8,7 @@ import pytest
 from ansible_collections.cairn.hci.plugins.module_utils.base.resource import ResourceError
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.sites.record import Held, read_side, reason_to_stay_off
 from ansible_collections.cairn.hci.plugins.module_utils.cluster.sites.site import link_key
+from ansible_collections.cairn.hci.plugins.module_utils.verbs.second_cluster import vm
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.second_cluster.point import newest_common, taken_at
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.second_cluster.vm import (
     MirroredVms,
@@ -113,3 +114,14 @@ def test_a_disk_that_is_locked_for_a_copy_is_no_running_vm(monkeypatch: pytest.M
     vms.await_unused(disks, 60)
     with pytest.raises(ResourceError, match="web1 is running"):
         vms.await_unused(disks, 0)
+
+
+def test_floating_addresses_are_withdrawn_before_the_disks_so_that_a_repetition_does_both(monkeypatch):
+    vms, done = object.__new__(MirroredVms), []
+    vms.pool, vms.pools, vms.params = "vms", {"vms": None}, {"lost": None}
+    monkeypatch.setattr(vm, "read_side", lambda _pool: {})
+    monkeypatch.setattr(vm, "withdraw_floating", done.append)
+    monkeypatch.setattr(vm.ClaimsFirst, "apply_all", lambda _self, _work: done.append("disks"), raising=False)
+    monkeypatch.setattr(vms, "wait_for", str)
+    vms.apply_all([({}, {"name": name, "role": name}, []) for name in ("primary", "secondary")])
+    assert done == [["secondary"], "disks"]
