@@ -89,7 +89,7 @@ ha_files:
   - {path: /usr/local/lib/cairn/power.py, content: "{{ 'programs.agent.power' | cairn.hci.launcher }}", mode: "0755"}
   - {path: /usr/sbin/fence_cairn_storage, content: "{{ 'programs.agent.fence_cairn_storage' | cairn.hci.launcher(flags='BI') }}", mode: "0755"}
   - {path: /usr/sbin/fence_cairn_bmc, content: "{{ 'programs.agent.fence_cairn_bmc' | cairn.hci.launcher(flags='BIS') }}", mode: "0755"}
-  - {path: /usr/lib/ocf/resource.d/cairn/vms, content: "{{ 'programs.vms.agent' | cairn.hci.launcher(flags='BI') }}", mode: "0755"}
+  - {path: /usr/lib/ocf/resource.d/cairn/vms, content: "{{ 'programs.vms.ocf' | cairn.hci.launcher(flags='BI') }}", mode: "0755"}
 # The guard reads these only when it starts. With an outdated key, it would mistake the next restart of a monitor for a loss of the
 # storage, and kill the guests.
 ha_guard_key_files:

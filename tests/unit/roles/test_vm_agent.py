@@ -18,7 +18,7 @@ from ansible_collections.cairn.hci.plugins.module_utils.cluster.ha.table import 
 from ansible_collections.cairn.hci.plugins.module_utils.engines.store.interface import StoreSilent
 from ansible_collections.cairn.hci.plugins.module_utils.programs.agent import power, processes, roster, tpm, vm
 from ansible_collections.cairn.hci.plugins.module_utils.programs.agent.roster import Entry, Stage
-from ansible_collections.cairn.hci.plugins.module_utils.programs.vms import agent, machine, verdicts
+from ansible_collections.cairn.hci.plugins.module_utils.programs.vms import agent, machine, ocf, verdicts
 from ansible_collections.cairn.hci.plugins.module_utils.verbs.migrate import journal
 
 from tests.unit.vm_table import keep_table
@@ -131,7 +131,7 @@ def act(monkeypatch):
         monkeypatch.setattr("sys.argv", ["vms", "monitor" if action == "probe" else action])
         monkeypatch.setenv("OCF_RESOURCE_INSTANCE", f"vms-{node}")
         monkeypatch.setenv(agent.INTERVAL, "10000" if action == "monitor" else "0")
-        return agent.main()
+        return ocf.main()
 
     return run
 

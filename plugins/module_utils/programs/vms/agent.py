@@ -14,7 +14,6 @@ from __future__ import annotations
 
 import importlib
 import os
-import sys
 import time
 from collections.abc import Callable
 from typing import Any
@@ -31,22 +30,6 @@ INTERVAL = "OCF_RESKEY_CRM_meta_interval"
 DEAD_SECONDS = 90.0
 # How long a start waits for a service that is starting, too.
 SERVICE_SECONDS = 15.0
-META_DATA = """\
-<?xml version="1.0"?>
-<resource-agent name="vms" version="2.0.0">
-<version>1.1</version>
-<longdesc lang="en">Stands for the highly available VMs of the node in its name, vms-NODE. There, it lets
-cairn-migrate.service run them. On another node, it gives them to the other nodes.</longdesc>
-<shortdesc lang="en">The virtual machines of a node of a cairn.hci cluster</shortdesc>
-<parameters/>
-<actions>
-<action name="start" timeout="30s"/>
-<action name="stop" timeout="60s"/>
-<action name="monitor" depth="0" timeout="60s" interval="10s"/>
-<action name="meta-data" timeout="5s"/>
-<action name="validate-all" timeout="5s"/>
-</actions>
-</resource-agent>"""
 
 
 def fail(why: str) -> int:
@@ -110,13 +93,8 @@ ELSEWHERE: dict[str, Callable[[str], int]] = {
 }
 
 
-def main() -> int:
-    """Entry point."""
-    action = sys.argv[1] if len(sys.argv) > 1 else ""
-    if action == "meta-data":
-        say(META_DATA)
-    if action in ("meta-data", "validate-all"):
-        return SUCCESS
+def act(action: str) -> int:
+    """Carry out an action, and return its exit status."""
     # Pacemaker may stop a removed resource without parameters, so the node is in its name.
     node = os.environ.get("OCF_RESOURCE_INSTANCE", "").removeprefix("vms-")
     actions = AT_HOME if node == os.uname().nodename else ELSEWHERE
