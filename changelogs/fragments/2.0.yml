@@ -330,6 +330,8 @@ bugfixes:
   - >-
     ovn - A cluster that had given a VM to another one answered for its floating address until ``site.yml`` ran.
   - >-
+    ha - A node that booted after a fence could take a minute longer to join, while Corosync formed a new membership on all nodes each second.
+  - >-
     preflight - The plan called a highly available VM that is off "new", and "absent" if the run would remove it.
   - >-
     preflight - It refuses a WWID that is cut off, and an address such as ``192.168.010.020``, which the resolver reads as another one. It refuses a new VM

@@ -272,6 +272,23 @@ def test_a_guard_that_starts_again_opens_nothing_before_it_has_looked(node: Node
     assert "drop" not in node.rules()
 
 
+def test_corosync_starts_when_the_guard_has_cut_it_off_and_not_just_before(node, monkeypatch):
+    node.monitors.blocklist, node.quorum.held = {f"{OWN}:0/0": "later"}, False
+    monkeypatch.setattr(node.guard, "guests", list)
+    monkeypatch.setattr(node.guard, "STATE", node.tools)
+    monkeypatch.setattr(node.guard, "settings", lambda: {"nodes": {os.uname().nodename: {"storage": OWN}}})
+    monkeypatch.setattr(node.guard, "Guard", lambda *_arguments: node.own)
+    for owner, name in ((node.quorum, "listen"), (node.guard.elections, "watch"), (node.network, "watch")):
+        monkeypatch.setattr(owner, name, str)
+    monkeypatch.setattr(node.guard, "notify", sys.exit)
+    with pytest.raises(SystemExit, match="READY=1"):
+        node.guard.serve(SERVICE, 1, node.own.silence)
+    assert "udp dport 5405-5412 drop" in node.rules()
+    assert "timeout" not in node.rules().partition("flags timeout")[2]
+    unit = (Path(__file__).parents[3] / "roles/ha/templates/cairn-guard.service.j2").read_text().splitlines()
+    assert {"Type=notify", "Before=corosync.service"} <= set(unit)
+
+
 def test_guests_without_pacemaker_and_storage_are_out_of_reach(node: Node) -> None:
     """Pacemaker is still waiting for the storage, and the others may have fenced this node."""
     (node.tools / SERVICE / "cgroup.procs").write_text("")

@@ -43,6 +43,7 @@ from .fence_cairn_storage import bypass
 from .mark import Marks, marks, prepare
 from .processes import guests
 from .silence import unexpected
+from .systemd import notify
 from .unfence import end_guests
 
 STATE = Path("/run/cairn")
@@ -411,9 +412,11 @@ def serve(service: str, timeout: int, silence: Silence) -> None:
     guard = Guard(service, Storage(own["storage"], timeout), silence)
     for work in (guard.quorum.listen, elections.watch, guard.network.watch):
         threading.Thread(target=work, daemon=True).start()
+    guard.look()
+    notify("READY=1")
     while True:
-        guard.look()
         time.sleep(LOOK * timeout)
+        guard.look()
 
 
 def main() -> None:

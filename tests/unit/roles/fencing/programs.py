@@ -39,6 +39,7 @@ NAMES = (
     "silence",
     "ruleset",
     "fence_cairn_storage",
+    "systemd",
     "guard",
     "unpowered",
 )
@@ -293,6 +294,7 @@ def load(mutation=None):
                 "print": nothing,
                 "open": opened,
             }
+    found["guard"].notify = str
     found["guard"].Quorum.listen = lambda quorum: here().listen(quorum)
     # Nothing in the simulation changes faster.
     found["silence"].LOOK = found["unpowered"].LOOK = 0.25
