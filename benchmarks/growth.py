@@ -47,6 +47,13 @@ PAUSED = int(os.environ.get("PAUSED", "300"))
 WAIT_SECONDS = 900
 # Longer than any pause of the nodes' services.
 IDLE_SECONDS = 40
+# Containers have no CPU weights, and a kernel that groups processes by session ignores their nice values. Then
+# Pacemaker gets no more time than each of the 64 guests that 16 nodes start at once, and kills its own daemons.
+WEIGH = """
+for pid in $(ps -eo pid=,ni=,sid= | awk '$2 == -10 && !seen[$3]++ {print $1}'); do
+    echo -10 > /proc/$pid/autogroup || true
+done
+"""
 # What `crowd` returns, with the targets.
 RATIOS = {"a new highly available VM": "1.5", "from the verdict until a VM runs": "1.3"}
 
@@ -202,6 +209,8 @@ def crowd(bench: Bench, count: int, vms: int) -> tuple[float, float]:
         if (restarted := [name for name in before if before[name] != now[name]]) or fenced:
             sys.exit(f"{what} went wrong. Nodes with restarted daemons: {restarted}. Fenced nodes: {sorted(fenced)}.")
 
+    for name in machines.nodes:
+        machines.run(name, WEIGH)
     before, more = daemons(), vms - RUNNING - len(ADDED)
     bench.add(f"{count} nodes, {more} more highly available VMs", [add_protected(count, vms, "all")], "s")
     check(before, "Adding VMs")
