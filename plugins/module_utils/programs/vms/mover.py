@@ -66,6 +66,15 @@ class Mover:
         """Whether a VM of this node migrates, or should."""
         return bool(self.transfers) or any(vm.to or vm.copy for vm in own.vms.values())
 
+    def only_waits(self, store: Store, members: Members) -> bool:
+        """Whether no copy from this node is under way, has ended, is no longer wanted, or has its turn."""
+        table = self.whole = stored.read(store, self.whole)
+        own = {name: table.vms[name] for name in table.on(self.machine.node)}
+        for name, one in self.transfers.items():
+            if one.done.is_set() or name not in own or own[name].to != one.record.to or not table.runs(own[name]):
+                return False
+        return not (any(vm.copy for vm in own.values()) or turns(table, members, own))
+
     def cancel_all(self, why: str) -> None:
         """End all copies."""
         for one in self.transfers.values():

@@ -35,6 +35,8 @@ CALM_PAUSE = 1.0
 # How old an answer of Pacemaker may be, and after how long without one this node may have been fenced.
 MEMBERS_SECONDS = 1.0
 CUT_OFF_SECONDS = 5.0
+# The same age while its VMs only wait for their turn, as on all nodes when one returns to service.
+WAITING_SECONDS = 10.0
 # Seconds between two reports that only differ in their progress.
 PROGRESS_SECONDS = 2.0
 # After so long without the store, a node that shuts down stops waiting to migrate its VMs.
@@ -92,7 +94,7 @@ class Service:
         if own.active and not (self.said and self.said[0]["active"]):
             self.machine.retire_former_agent()
         is_leaving = self.machine.permit() == roster.LEAVING or bool(own.node(self.node).leaving)
-        members = self.members() if is_leaving or self.mover.has_work(own) or own.node(self.node).drain else None
+        members = self.members() if is_leaving or own.node(self.node).drain or self.may_move(store, own) else None
         if members and self.must_stop_all(members):
             self.alone()
             return True
@@ -108,6 +110,11 @@ class Service:
         self.keeper.notice(own)
         self.chores.round(store, own, self.members)
         return is_leaving or self.mover.has_work(own) or bool(self.held or own.node(self.node).drain)
+
+    def may_move(self, store: Store, own: Table) -> bool:
+        """Whether the migrations need a look, for which Pacemaker is asked."""
+        recent = self.known if self.machine.clock() < self.asked + WAITING_SECONDS else None
+        return self.mover.has_work(own) and not (recent and self.mover.only_waits(store, recent))
 
     def must_stop_all(self, members: Members) -> bool:
         """Whether this node shuts down, and can't give its VMs to others. They must not keep it waiting."""

@@ -270,6 +270,25 @@ def test_a_node_that_shuts_down_during_an_election_migrates_its_vms(living):
     assert (living.at["a"], living.starts) == ("node2", [])
 
 
+def test_a_node_whose_vm_waits_for_its_turn_seldom_asks_pacemaker(living, monkeypatch):
+    """When a node returns to service, that is all others."""
+    living.ask(b="node2")
+    living.run()
+    living.pacemaker.migrations = 1
+    copying(living, a="node3")
+    living.ask(b="node3")
+    askers, answer = [], living.pacemaker.members
+    monkeypatch.setattr(living.pacemaker, "members", lambda: askers.append(living.here.name) or answer())
+    for _second in range(20):
+        living.stir()
+        living.run(1)
+    assert living.at["b"] == "node2"
+    assert askers.count("node2") < askers.count("node1") / 2
+    living.endless.clear()
+    living.run()
+    assert (living.at["a"], living.at["b"], living.starts) == ("node3", "node3", [])
+
+
 def test_a_drain_and_its_end_cause_no_election(living, run_module):
     """A patch of the nodes does, and with 16 of them it takes more than ten seconds."""
     drain(living, run_module)
