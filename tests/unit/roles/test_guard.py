@@ -289,6 +289,18 @@ def test_corosync_starts_when_the_guard_has_cut_it_off_and_not_just_before(node,
     assert {"Type=notify", "Before=corosync.service"} <= set(unit)
 
 
+def test_the_guard_goes_on_if_an_interrupted_upgrade_has_left_its_former_unit(node, monkeypatch):
+    monkeypatch.delenv("NOTIFY_SOCKET", raising=False)
+    monkeypatch.setattr(node.guard, "STATE", node.tools)
+    monkeypatch.setattr(node.guard, "settings", lambda: {"nodes": {os.uname().nodename: {"storage": OWN}}})
+    monkeypatch.setattr(node.guard, "Guard", lambda *_arguments: node.own)
+    for owner, name in ((node.quorum, "listen"), (node.guard.elections, "watch"), (node.network, "watch")):
+        monkeypatch.setattr(owner, name, str)
+    monkeypatch.setattr(node.guard.time, "sleep", lambda _seconds: sys.exit("the next look"))
+    with pytest.raises(SystemExit, match="the next look"):
+        node.guard.serve(SERVICE, 1, node.own.silence)
+
+
 def test_guests_without_pacemaker_and_storage_are_out_of_reach(node: Node) -> None:
     """Pacemaker is still waiting for the storage, and the others may have fenced this node."""
     (node.tools / SERVICE / "cgroup.procs").write_text("")

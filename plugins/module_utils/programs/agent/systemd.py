@@ -11,7 +11,8 @@ import socket
 
 
 def notify(state: str) -> None:
-    """Notify systemd (sd_notify(3))."""
-    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as link:
-        link.connect(re.sub("^@", "\0", os.environ["NOTIFY_SOCKET"]))
-        link.send(state.encode())
+    """Notify systemd if it listens (sd_notify(3)). In an upgrade, a program gets its new code before its new unit."""
+    if address := os.environ.get("NOTIFY_SOCKET"):
+        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as link:
+            link.connect(re.sub("^@", "\0", address))
+            link.send(state.encode())
